@@ -1,4 +1,5 @@
 using Armadillo.Testing.Postgres.Databases;
+using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
 
@@ -8,15 +9,21 @@ internal sealed class UnloggedState(SuperuserClient client)
     private const string SettingsKind = "the settings of the server";
     private const string LoadTimeKind = "load time";
 
-    /// <summary>Listing the settings is the slowest query of a reset. They change only when the server loads its files.</summary>
     private const string Query = $"""
         SELECT 'the file of ALTER SYSTEM', line
             FROM regexp_split_to_table(pg_read_file('postgresql.auto.conf', 0, 1000000, true), '\n') line WHERE line !~ '^(#|$)'
         UNION ALL SELECT '{LoadTimeKind}', pg_conf_load_time()::text
-        UNION ALL SELECT '{SettingsKind}', name || ' = ' || setting FROM pg_settings
-            WHERE source = 'configuration file' AND pg_conf_load_time()::text <> $1
         UNION ALL SELECT 'the replication slots', slot_name FROM pg_replication_slots WHERE NOT temporary
         UNION ALL SELECT 'the prepared transactions', gid FROM pg_prepared_xacts
+        """;
+
+    /// <summary>
+    /// The slowest query of a reset, so it runs only when the server has loaded its files again. <c>reset_val</c> ignores the session's own
+    /// <c>SET</c>, which keeps a short timeout of the test from ending the query.
+    /// </summary>
+    private const string SettingsQuery = """
+        SET statement_timeout = 0;
+        SELECT name || ' = ' || reset_val FROM pg_settings WHERE source = 'configuration file' OR name = 'statement_timeout'
         """;
 
     private string _loadTime = "";
@@ -29,35 +36,33 @@ internal sealed class UnloggedState(SuperuserClient client)
     /// <summary>Returns its items, each with the words for its kind.</summary>
     public async Task<List<(string Kind, string Item)>> ReadAsync(CancellationToken cancellationToken)
     {
-        var (loadTime, items) = await QueryAsync(client, _loadTime, cancellationToken).ConfigureAwait(false);
-        if (loadTime == _loadTime)
-        {
-            return [.. items, .. _settings];
-        }
-
-        if (_loadTime.Length > 0)
-        {
-            // An idle session reads the files only at its next statement, and they may have been changed back by then. A new session
-            // inherits the settings that the server has really loaded.
-            var newSession = new SuperuserClient(client.Server, client.Access);
-            await using var closesSession = newSession.ConfigureAwait(false);
-            (_, items) = await QueryAsync(newSession, knownLoadTime: "", cancellationToken).ConfigureAwait(false);
-        }
-
-        _loadTime = loadTime;
-        _settings = items.FindAll(item => item.Kind == SettingsKind);
-        return items;
-    }
-
-    /// <summary>Reads the state, without the settings if the session has not loaded them again since the known time.</summary>
-    private static async Task<(string LoadTime, List<(string Kind, string Item)> Items)> QueryAsync(
-        SuperuserClient session, string knownLoadTime, CancellationToken cancellationToken)
-    {
-        var items = await session
-            .QueryAsync(Query, [knownLoadTime], row => (Kind: row.GetString(0), Item: row.GetString(1)), cancellationToken)
+        var items = await client.QueryAsync(Query, row => (Kind: row.GetString(0), Item: row.GetString(1)), cancellationToken)
             .ConfigureAwait(false);
         var loadTime = items.Single(item => item.Kind == LoadTimeKind);
         items.Remove(loadTime);
-        return (loadTime.Item, items);
+        if (loadTime.Item != _loadTime)
+        {
+            _settings = await ReadSettingsAsync(cancellationToken).ConfigureAwait(false);
+            _loadTime = loadTime.Item;
+        }
+
+        return [.. items, .. _settings];
+    }
+
+    /// <summary>Reads the settings in a new session without options, which inherits exactly what the server has loaded.</summary>
+    /// <remarks>
+    /// A session of the client would not do. Its options hide some settings. And an idle session reads the files only at its next
+    /// statement, when the test may have changed them back.
+    /// </remarks>
+    private async Task<List<(string Kind, string Item)>> ReadSettingsAsync(CancellationToken cancellationToken)
+    {
+        var builder = client.Access.CreateSuperuserBuilder(client.Access.Names.MaintenanceDatabase);
+        builder.Options = null;
+        builder.Pooling = false;
+        var connection = new NpgsqlConnection(builder.ConnectionString);
+        await using var closesConnection = connection.ConfigureAwait(false);
+        await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        using var command = new NpgsqlCommand(SettingsQuery, connection);
+        return await command.ReadRowsAsync(row => (SettingsKind, row.GetString(0)), cancellationToken).ConfigureAwait(false);
     }
 }

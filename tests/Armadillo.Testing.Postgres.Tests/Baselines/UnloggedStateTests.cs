@@ -5,8 +5,12 @@ namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 public sealed class UnloggedStateTests : ServerTestBase
 {
-    [Fact]
-    public async Task A_setting_that_the_server_has_loaded_is_noticed_although_its_file_is_as_before()
+    /// <summary>The options of the library's own sessions override all of these but the first.</summary>
+    [Theory]
+    [InlineData("work_mem", "9MB")]
+    [InlineData("statement_timeout", "7s")]
+    [InlineData("default_transaction_read_only", "on")]
+    public async Task A_setting_that_the_server_has_loaded_is_noticed_although_its_file_is_as_before(string name, string value)
     {
         await using var server = await StartAsync();
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
@@ -17,15 +21,19 @@ public sealed class UnloggedStateTests : ServerTestBase
 
         // The sessions of the reader stay idle meanwhile, so they handle the reload only when the file is as before.
         await using var other = new SuperuserClient(client.Server, client.Access);
-        await other.ExecuteAsync(["ALTER SYSTEM SET work_mem = '9MB'", "SELECT pg_reload_conf()"], limit.Token);
-        while (await other.QueryAsync("SHOW work_mem", row => row.GetString(0), limit.Token) is not ["9MB"])
+        var loadTime = await ReadLoadTimeAsync();
+        await other.ExecuteAsync([$"ALTER SYSTEM SET {name} = '{value}'", "SELECT pg_reload_conf()"], limit.Token);
+        while (await ReadLoadTimeAsync() == loadTime)
         {
             await Task.Delay(10, limit.Token);
         }
 
-        await other.ExecuteAsync(["ALTER SYSTEM RESET work_mem"], limit.Token);
+        await other.ExecuteAsync([$"ALTER SYSTEM RESET {name}"], limit.Token);
 
         Assert.Equal("the settings of the server", UnloggedState.FindChangedKind(before, await state.ReadAsync(limit.Token)));
         Assert.Equal("the settings of the server", UnloggedState.FindChangedKind(before, await state.ReadAsync(limit.Token)));
+
+        async Task<string> ReadLoadTimeAsync() =>
+            (await other.QueryAsync("SELECT pg_conf_load_time()::text", row => row.GetString(0), limit.Token))[0];
     }
 }

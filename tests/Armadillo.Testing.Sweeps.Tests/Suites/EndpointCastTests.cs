@@ -1,5 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Identity.UI.Services;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.TestHost;
@@ -21,6 +23,12 @@ public sealed class EndpointCastTests
 
     internal interface ICastByLibrary : IEmailSender;
 
+    internal interface IMappedByHelper : IEmailSender;
+
+    internal interface IInParameters : IEmailSender;
+
+    internal interface IInList : IEmailSender;
+
     internal interface ICalled : IEmailSender;
 
     internal interface IRecorder;
@@ -31,6 +39,9 @@ public sealed class EndpointCastTests
     [InlineData("/is", typeof(ITested))]
     [InlineData("/method", typeof(ICastInHelper))]
     [InlineData("/library", typeof(ICastByLibrary))]
+    [InlineData("/helper", typeof(IMappedByHelper))]
+    [InlineData("/parameters", typeof(IInParameters))]
+    [InlineData("/list", typeof(IInList))]
     public async Task An_endpoint_of_the_tests_that_casts_its_fake_gets_the_fake_itself_and_that_is_named(string path, Type service)
     {
         await using var app = await StartAsync(service);
@@ -67,16 +78,32 @@ public sealed class EndpointCastTests
         app.MapGet("/is", ([FromServices] ITested sender) => sender is IRecorder ? "fake" : "proxy");
         app.MapGet("/method", GetName);
         app.MapGet("/library", ([FromServices] ICastByLibrary sender) => Assert.IsAssignableFrom<Fake>(sender).Name);
-        app.MapGet("/call", ([FromServices] ICalled sender) => sender is FakeProxy ? "proxy" : "fake");
+        MapByHelper(app);
+        app.MapGet("/parameters", ([AsParameters] Arguments arguments) => (arguments.Sender as Fake)?.Name);
+        app.MapGet("/list", ([FromServices] IEnumerable<IInList> senders) => senders.OfType<Fake>().Single().Name);
+        app.MapGet("/call", ([FromServices] ICalled sender, HttpContext context) =>
+        {
+            context.RequestServices.GetRequiredService<ICalled>();
+            return sender is FakeProxy ? "proxy" : "fake";
+        });
         await app.StartAsync();
         return app;
+    }
+
+    private static void MapByHelper(WebApplication app)
+    {
+        Map("/helper", ([FromServices] IMappedByHelper sender) => ((Fake)sender).Name);
+
+        void Map(string path, Delegate handler) => app.MapGet(path, handler);
     }
 
     private static string GetName([FromServices] ICastInHelper sender) => AsFake(sender).Name;
 
     private static Fake AsFake(object sender) => (Fake)sender;
 
-    [System.Diagnostics.CodeAnalysis.SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it.")]
+    internal sealed record Arguments([FromServices] IInParameters Sender);
+
+    [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it.")]
     internal class Fake : DispatchProxy, IRecorder
     {
         public string Name { get; } = "fake";

@@ -4,37 +4,55 @@ using Armadillo.Testing.RunOnce;
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>
-/// Finds the types to which the minimal API endpoints of a suite cast. ASP.NET Core injects services into such an endpoint as it does into
-/// the application's own, so neither a registration nor the stack shows that code of the tests gets them.
+/// Knows which injected services the minimal API endpoints of a suite may cast. ASP.NET Core injects services into such an endpoint as it
+/// does into the application's own, so neither a registration nor the stack shows that code of the tests gets them.
 /// </summary>
-internal static class EndpointCasts
+internal sealed class EndpointCasts
 {
     private const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    /// <summary>The assembly of <c>MapGet</c>, <c>MapPost</c> and the like.</summary>
-    private const string Routing = "Microsoft.AspNetCore.Routing";
+    private readonly HashSet<Cast> _casts = [];
 
-    /// <summary>Returns whether an assembly can map endpoints. Most test assemblies cannot, and their code is never read.</summary>
-    public static bool MayHaveEndpoints(Assembly assembly) => assembly.GetReferencedAssemblies().Any(other => other.Name == Routing);
-
-    /// <summary>Returns the types that a parameter of an endpoint may be cast to, each with the type of that parameter.</summary>
-    /// <param name="types">The types whose methods may map endpoints.</param>
-    public static IEnumerable<(Type Service, Type Target)> Find(IEnumerable<Type> types)
+    /// <param name="types">The types of the assemblies that <see cref="MayHaveEndpoints"/>.</param>
+    public EndpointCasts(IEnumerable<Type> types)
     {
+        // A handler may reach MapGet through a field or a helper, so every method that becomes a delegate may be one.
         var calls = new CallGraph();
         var handlers = types.SelectMany(type => type.GetMethods(Declared).Concat<MethodBase>(type.GetConstructors(Declared)))
-            .Select(IlReader.Read).Where(body => body.Any(MapsEndpoint))
-            .SelectMany(body => body.Select(instruction => instruction.DelegateTarget)).OfType<MethodBase>().Distinct();
-        return from handler in handlers
-               from service in IlReader.TryLoad(handler.GetParameters)?.Select(parameter => parameter.ParameterType) ?? []
-               where service.IsInterface
-               from target in calls.ReadWithCallees(handler).SelectMany(instruction => ListTargets(instruction, calls))
-               select (service, target);
+            .SelectMany(IlReader.Read).Select(instruction => instruction.DelegateTarget).OfType<MethodInfo>().Distinct();
+        foreach (var handler in handlers)
+        {
+            var services = IlReader.TryLoad(() => handler.GetParameters().SelectMany(ListServices).ToList()) ?? [];
+            if (services.Count > 0)
+            {
+                // A service that is returned gets serialized, which a proxy does not survive either.
+                var targets = calls.ReadWithCallees(handler).SelectMany(instruction => ListTargets(instruction, calls))
+                    .Concat(handler.ReturnType.GenericTypeArguments).Append(handler.ReturnType);
+                _casts.UnionWith(targets.SelectMany(target => services.Select(service => new Cast(service, target))));
+            }
+        }
     }
 
-    private static bool MapsEndpoint(IlInstruction instruction) => instruction.Callee is { } callee
-        && callee.Module.Assembly.GetName().Name == Routing && callee.Name.StartsWith("Map", StringComparison.Ordinal);
+    /// <summary>Returns whether an assembly can map endpoints. Most test assemblies cannot, and their code is never read.</summary>
+    public static bool MayHaveEndpoints(Assembly assembly) =>
+        assembly.GetReferencedAssemblies().Any(other => other.Name == "Microsoft.AspNetCore.Routing");
+
+    /// <summary>Returns whether an endpoint gets a service, and may cast it in a way that works for the fake but not for a proxy.</summary>
+    public bool NeedsFakeItself(Type service, object fake) => _casts.Any(cast => cast.NeedsFakeItself(service, fake));
+
+    /// <summary>Lists the services that a parameter gets: itself, in a list, or as a member under <c>[AsParameters]</c>.</summary>
+    private static IEnumerable<Type> ListServices(ParameterInfo parameter)
+    {
+        List<Type> types = [parameter.ParameterType];
+        if (parameter.CustomAttributes.Any(attribute => attribute.AttributeType.Name == "AsParametersAttribute"))
+        {
+            types.AddRange(parameter.ParameterType.GetProperties().Select(property => property.PropertyType));
+        }
+
+        var elements = types.Where(type => type.Name == typeof(IEnumerable<>).Name).SelectMany(type => type.GenericTypeArguments);
+        return types.Concat(elements).Where(type => type.IsInterface || type.IsGenericParameter);
+    }
 
     /// <summary>A generic method of a library may cast too, as <c>Mock.Get</c>, <c>Received</c> and <c>Assert.IsType</c> do.</summary>
     private static Type[] ListTargets(IlInstruction instruction, CallGraph calls)
@@ -44,6 +62,28 @@ internal static class EndpointCasts
             return [type];
         }
 
-        return instruction.Callee is { IsGenericMethod: true } callee && !calls.IsUserCode(callee) ? callee.GetGenericArguments() : [];
+        if (instruction.Callee is not { IsGenericMethod: true } callee || calls.IsUserCode(callee))
+        {
+            return [];
+        }
+
+        var resolvesService = callee.DeclaringType?.Namespace == "Microsoft.Extensions.DependencyInjection";
+        return resolvesService ? [] : callee.GetGenericArguments();
+    }
+
+    /// <param name="Service">The type that the endpoint gets.</param>
+    /// <param name="Target">A type to which the endpoint casts something.</param>
+    private sealed record Cast(Type Service, Type Target)
+    {
+        public bool NeedsFakeItself(Type service, object fake)
+        {
+            // A generic helper with "where TFake : TService" does not show its actual types, so it may cast any fake.
+            if (Service.IsGenericParameter)
+            {
+                return Target.IsGenericParameter && Target.GetGenericParameterConstraints().Contains(Service);
+            }
+
+            return Service == service && Target.IsInstanceOfType(fake) && (Target == service || !Target.IsAssignableFrom(service));
+        }
     }
 }

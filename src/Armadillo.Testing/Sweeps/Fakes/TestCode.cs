@@ -25,7 +25,7 @@ internal sealed class TestCode
     private readonly AssemblyOwners _owners = new();
     private readonly ConcurrentDictionary<Assembly, bool> _areOfTests = [];
     private List<Type>? _parametersOfPipeline;
-    private List<(Type Service, Type Target)>? _castsOfEndpoints;
+    private EndpointCasts? _endpointCasts;
 
     public bool IsOfUser(Assembly assembly) => _owners.Get(assembly) == AssemblyOwner.Application;
 
@@ -74,17 +74,12 @@ internal sealed class TestCode
         return (isInTests || ApplicationThreads.Current is null ? ServiceUser.Test : ServiceUser.Application, isThroughTests);
     }
 
-    /// <summary>Returns whether an endpoint that the tests map gets a service, and may cast it in a way that a proxy would fail.</summary>
+    /// <inheritdoc cref="EndpointCasts.NeedsFakeItself"/>
     public bool IsCastByEndpoint(Type service, object fake)
     {
-        if (_castsOfEndpoints is not { } casts)
-        {
-            var assemblies = AppDomain.CurrentDomain.GetAssemblies().Where(Contains).Where(EndpointCasts.MayHaveEndpoints);
-            _castsOfEndpoints = casts = [.. EndpointCasts.Find(assemblies.SelectMany(ListTypes)).Distinct()];
-        }
-
-        return casts.Exists(cast => cast.Service == service && cast.Target.IsInstanceOfType(fake)
-            && (cast.Target == service || !cast.Target.IsAssignableFrom(service)));
+        _endpointCasts ??= new EndpointCasts(
+            AppDomain.CurrentDomain.GetAssemblies().Where(Contains).Where(EndpointCasts.MayHaveEndpoints).SelectMany(ListTypes));
+        return _endpointCasts.NeedsFakeItself(service, fake);
     }
 
     /// <summary>Returns the types that the middleware, controllers, hubs, pages and filters of the tests get.</summary>

@@ -67,7 +67,8 @@ internal static class IlReader
             };
             var hasMember = code.OperandType is OperandType.InlineField or OperandType.InlineMethod;
             var member = hasMember ? TryLoad(() => Resolve(method, operand)) : null;
-            var castType = code == OpCodes.Castclass || code == OpCodes.Isinst ? TryLoad(() => Resolve(method, operand) as Type) : null;
+            var isCast = code == OpCodes.Castclass || code == OpCodes.Isinst || code == OpCodes.Unbox_Any;
+            var castType = isCast ? TryLoad(() => Resolve(method, operand) as Type) : null;
             var targets = Array.ConvertAll(distances, distance => (int)body.Position + distance);
             instructions.Add(new IlInstruction(code, operand, member, targets) { Offset = start, CastType = castType });
         }

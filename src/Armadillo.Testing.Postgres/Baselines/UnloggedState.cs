@@ -49,7 +49,7 @@ internal sealed class UnloggedState(SuperuserClient client)
         return [.. items, .. _settings];
     }
 
-    /// <summary>Reads the settings in a new session without options, which inherits exactly what the server has loaded.</summary>
+    /// <summary>Reads the settings in a new session, which inherits exactly what the server has loaded.</summary>
     /// <remarks>
     /// A session of the client would not do. Its options hide some settings. And an idle session reads the files only at its next
     /// statement, when the test may have changed them back.
@@ -57,8 +57,10 @@ internal sealed class UnloggedState(SuperuserClient client)
     private async Task<List<(string Kind, string Item)>> ReadSettingsAsync(CancellationToken cancellationToken)
     {
         var builder = client.Access.CreateSuperuserBuilder(client.Access.Names.MaintenanceDatabase);
-        builder.Options = null;
         builder.Pooling = false;
+
+        // Without any option, Npgsql would send those of PGOPTIONS. This one hides no real setting.
+        builder.Options = "-c armadillo.purpose=settings";
         var connection = new NpgsqlConnection(builder.ConnectionString);
         await using var closesConnection = connection.ConfigureAwait(false);
         await connection.OpenAsync(cancellationToken).ConfigureAwait(false);

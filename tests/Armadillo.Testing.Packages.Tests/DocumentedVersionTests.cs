@@ -48,13 +48,13 @@ public sealed class DocumentedVersionTests
     }
 
     [Theory]
-    [InlineData("xunit", "test-frameworks", "xUnit v2, {0} to {1}")]
-    [InlineData("xunit.v3", "test-frameworks", "xUnit v3, {0} to {1}")]
-    [InlineData("NUnit", "test-frameworks", "NUnit {0} to {1}")]
-    [InlineData("MSTest.TestFramework", "test-frameworks", "MSTest {0} to {1}")]
-    [InlineData("TUnit", "test-frameworks", "TUnit {0} to {1}")]
-    [InlineData("MongoDB.Driver", "mongodb", "`MongoDB.Driver` {0} or later")]
-    [InlineData("PostgreSQL", "postgres", "PostgreSQL {0} or later")]
+    [InlineData("xunit", "start/test-frameworks", "xUnit v2, {0} to {1}")]
+    [InlineData("xunit.v3", "start/test-frameworks", "xUnit v3, {0} to {1}")]
+    [InlineData("NUnit", "start/test-frameworks", "NUnit {0} to {1}")]
+    [InlineData("MSTest.TestFramework", "start/test-frameworks", "MSTest {0} to {1}")]
+    [InlineData("TUnit", "start/test-frameworks", "TUnit {0} to {1}")]
+    [InlineData("MongoDB.Driver", "servers/mongodb", "`MongoDB.Driver` {0} or later")]
+    [InlineData("PostgreSQL", "servers/postgres", "PostgreSQL {0} or later")]
     public void Other_pages_name_the_same_versions(string name, string page, string format)
     {
         var range = VersionRange.Of(name);

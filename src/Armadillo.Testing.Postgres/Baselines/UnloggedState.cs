@@ -17,14 +17,10 @@ internal sealed class UnloggedState(SuperuserClient client)
         UNION ALL SELECT 'the prepared transactions', gid FROM pg_prepared_xacts
         """;
 
-    /// <summary>
-    /// The slowest query of a reset, so it runs only when the server has loaded its files again. <c>reset_val</c> ignores the session's own
-    /// <c>SET</c>, which keeps a short timeout of the test from ending the query.
-    /// </summary>
-    private const string SettingsQuery = """
-        SET statement_timeout = 0;
-        SELECT name || ' = ' || reset_val FROM pg_settings WHERE source = 'configuration file' OR name = 'statement_timeout'
-        """;
+    /// <summary>The slowest query of a reset, so it runs only when the server has loaded its files again.</summary>
+    /// <remarks>The session turns off <c>statement_timeout</c>, which changes its source but not its reset value.</remarks>
+    private const string SettingsQuery =
+        "SELECT name || ' = ' || reset_val FROM pg_settings WHERE source = 'configuration file' OR name = 'statement_timeout'";
 
     private string _loadTime = "";
     private List<(string Kind, string Item)> _settings = [];
@@ -64,6 +60,8 @@ internal sealed class UnloggedState(SuperuserClient client)
         var connection = new NpgsqlConnection(builder.ConnectionString);
         await using var closesConnection = connection.ConfigureAwait(false);
         await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        using var noTimeout = new NpgsqlCommand("SET statement_timeout = 0", connection);
+        await noTimeout.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
         using var command = new NpgsqlCommand(SettingsQuery, connection);
         return await command.ReadRowsAsync(row => (SettingsKind, row.GetString(0)), cancellationToken).ConfigureAwait(false);
     }

@@ -92,7 +92,7 @@ public sealed class PayoutTests(Shop shop) : IClassFixture<Shop>
             await client.GetStringAsync(page, token), "name=\"__RequestVerificationToken\"[^>]* value=\"([^\"]+)").Groups[1].Value;
 
     private static FormUrlEncodedContent Form(string antiforgery, params (string Name, string Value)[] fields) =>
-        new(fields.Append((Name: "__RequestVerificationToken", Value: antiforgery)).ToDictionary(field => field.Name, field => field.Value));
+        new(fields.Append(("__RequestVerificationToken", antiforgery)).ToDictionary());
 }
 #endregion
 

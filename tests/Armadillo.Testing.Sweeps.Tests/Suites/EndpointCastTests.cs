@@ -1,9 +1,9 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Identity.UI.Services;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -29,6 +29,12 @@ public sealed class EndpointCastTests
 
     internal interface IInList : IEmailSender;
 
+    internal interface IAskedForType : IEmailSender;
+
+    internal interface IReturned : IEmailSender;
+
+    internal interface IOfHub : IEmailSender;
+
     internal interface ICalled : IEmailSender;
 
     internal interface IRecorder;
@@ -42,6 +48,7 @@ public sealed class EndpointCastTests
     [InlineData("/helper", typeof(IMappedByHelper))]
     [InlineData("/parameters", typeof(IInParameters))]
     [InlineData("/list", typeof(IInList))]
+    [InlineData("/type", typeof(IAskedForType))]
     public async Task An_endpoint_of_the_tests_that_casts_its_fake_gets_the_fake_itself_and_that_is_named(string path, Type service)
     {
         await using var app = await StartAsync(service);
@@ -60,6 +67,13 @@ public sealed class EndpointCastTests
 
         Assert.Equal("proxy", await app.GetTestClient().GetStringAsync("/call"));
     }
+
+    [Fact]
+    public void An_endpoint_that_returns_its_fake_needs_the_fake_itself() =>
+        Assert.True(new TestCode().IsCastByEndpoint(typeof(IReturned), DispatchProxy.Create<IReturned, Fake>()));
+
+    [Fact]
+    public void A_hub_of_the_tests_may_cast_what_it_gets() => Assert.Contains(typeof(IOfHub), new TestCode().ListParametersOfPipeline());
 
     private static async Task<WebApplication> StartAsync(Type service)
     {
@@ -81,6 +95,8 @@ public sealed class EndpointCastTests
         MapByHelper(app);
         app.MapGet("/parameters", ([AsParameters] Arguments arguments) => (arguments.Sender as Fake)?.Name);
         app.MapGet("/list", ([FromServices] IEnumerable<IInList> senders) => senders.OfType<Fake>().Single().Name);
+        app.MapGet("/type", ([FromServices] IAskedForType sender) => sender.GetType().BaseType!.Name == nameof(Fake) ? "fake" : "proxy");
+        app.MapGet("/returned", ([FromServices] IReturned sender) => sender);
         app.MapGet("/call", ([FromServices] ICalled sender, HttpContext context) =>
         {
             context.RequestServices.GetRequiredService<ICalled>();
@@ -101,10 +117,14 @@ public sealed class EndpointCastTests
 
     private static Fake AsFake(object sender) => (Fake)sender;
 
+    internal sealed class MailHub(IOfHub sender) : Hub
+    {
+        public string GetName() => ((Fake)sender).Name;
+    }
+
     internal sealed record Arguments([FromServices] IInParameters Sender);
 
-    [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it.")]
-    internal class Fake : DispatchProxy, IRecorder
+    public class Fake : DispatchProxy, IRecorder
     {
         public string Name { get; } = "fake";
 

@@ -29,6 +29,11 @@ internal sealed class EndpointCasts
                 // A service that is returned gets serialized, which a proxy does not survive either.
                 var targets = calls.ReadWithCallees(handler).SelectMany(instruction => ListTargets(instruction, calls))
                     .Concat(handler.ReturnType.GenericTypeArguments).Append(handler.ReturnType);
+                if (calls.Read(handler).Any(AsksForType))
+                {
+                    targets = targets.Concat(services);
+                }
+
                 _casts.UnionWith(targets.SelectMany(target => services.Select(service => new Cast(service, target))));
             }
         }
@@ -53,6 +58,10 @@ internal sealed class EndpointCasts
         var elements = types.Where(type => type.Name == typeof(IEnumerable<>).Name).SelectMany(type => type.GenericTypeArguments);
         return types.Concat(elements).Where(type => type.IsInterface || type.IsGenericParameter);
     }
+
+    /// <summary><c>GetType</c> would return the type of the proxy.</summary>
+    private static bool AsksForType(IlInstruction instruction) =>
+        instruction.Callee is { Name: nameof(GetType) } callee && callee.DeclaringType == typeof(object);
 
     /// <summary>A generic method of a library may cast too, as <c>Mock.Get</c>, <c>Received</c> and <c>Assert.IsType</c> do.</summary>
     private static Type[] ListTargets(IlInstruction instruction, CallGraph calls)

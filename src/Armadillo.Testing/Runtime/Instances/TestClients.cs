@@ -76,8 +76,8 @@ internal sealed class TestClients
         }
         else if (_isApplication)
         {
-            var handler = new RequestTimeoutHandler(sockets, _requestTimeout, TimeProvider.System);
-            handler.Client = client = new LastingClient(handler) { Timeout = RequestTimeoutHandler.ClientTimeout };
+            var handler = new RequestTimeoutHandler(sockets, _requestTimeout, TimeProvider.System, Deadline.GetClock(TimeProvider.System));
+            handler.Client = client = new LastingClient(handler) { Timeout = _requestTimeout };
         }
         else
         {

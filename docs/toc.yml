@@ -130,6 +130,8 @@
       href: design/writing-a-kit.md
     - name: Class set-ups
       href: design/class-set-ups.md
+    - name: Code that runs inside your calls
+      href: design/hooks.md
     - name: Rules for migration folders
       href: design/migration-rules.md
     - name: Scheduling

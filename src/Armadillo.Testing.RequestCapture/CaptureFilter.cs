@@ -22,8 +22,7 @@ internal sealed class CaptureFilter(Func<Func<Task<CapturedRequest>>, Task> obse
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
         var names = new EndpointNames(application.ApplicationServices);
-        application.Use(pipeline =>
-            context => HandleAsync(context, new RequestCopy(context, pipeline, application.ApplicationServices), pipeline, names));
+        application.Use(pipeline => context => HandleAsync(context, application.ApplicationServices, pipeline, names));
         next(application);
     };
 
@@ -55,11 +54,12 @@ internal sealed class CaptureFilter(Func<Func<Task<CapturedRequest>>, Task> obse
         }
     }
 
-    private async Task HandleAsync(HttpContext context, RequestCopy copy, RequestDelegate pipeline, EndpointNames names)
+    private async Task HandleAsync(HttpContext context, IServiceProvider services, RequestDelegate pipeline, EndpointNames names)
     {
         Task? handling = null;
         await observeAsync(async () =>
         {
+            var copy = new RequestCopy(context, pipeline, services);
             var body = new RecordingStream(context.Request.Body);
             context.Request.Body = body;
             handling = CallAsync(context, pipeline);

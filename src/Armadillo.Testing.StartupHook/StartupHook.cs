@@ -11,6 +11,8 @@ internal static class StartupHook
 {
     private const int MaxTextLength = 200;
 
+    private static int _errorCount;
+
     public static void Initialize()
     {
         if (TestHostClient.FromEnvironment() is not { } client)
@@ -23,12 +25,12 @@ internal static class StartupHook
         {
             ShouldListenTo = static source => !source.Name.StartsWith("Experimental.", StringComparison.Ordinal),
             Sample = static (ref _) => ActivitySamplingResult.AllDataAndRecorded,
-            ActivityStarted = activity => Hit(client, activity, "before", text: null),
-            ActivityStopped = activity => Hit(client, activity, "after", Describe(activity)),
+            ActivityStarted = activity => Hit(client, activity, isStart: true),
+            ActivityStopped = activity => Hit(client, activity, isStart: false),
         });
     }
 
-    private static void Hit(TestHostClient client, Activity activity, string phase, string? text)
+    private static void Hit(TestHostClient client, Activity activity, bool isStart)
     {
         // Whether a call opens a connection depends on the pool.
         if (activity.Kind is not (ActivityKind.Client or ActivityKind.Producer)
@@ -37,10 +39,29 @@ internal static class StartupHook
             return;
         }
 
-        var group = $"{phase} {activity.Source.Name}";
-        if (TestHostClient.Parse(client.Ask(group, text is null ? group : $"{group}: {text}")) is (TestHostClient.Throw, var message))
+        if (FindInjectedFailure(client, activity, isStart) is { } failure)
         {
-            throw new IOException(message);
+            throw failure;
+        }
+    }
+
+    /// <summary>Keeps the rule of the core's <c>HookBoundary</c>, which this process cannot load.</summary>
+    private static IOException? FindInjectedFailure(TestHostClient client, Activity activity, bool isStart)
+    {
+        try
+        {
+            var group = $"{(isStart ? "before" : "after")} {activity.Source.Name}";
+            var response = client.Ask(group, isStart ? group : $"{group}: {Describe(activity)}");
+            return TestHostClient.Parse(response) is (TestHostClient.Throw, var message) ? new IOException(message) : null;
+        }
+        catch (Exception e)
+        {
+            if (Interlocked.Increment(ref _errorCount) == 1)
+            {
+                Console.Error.WriteLine($"[armadillo] warning: the library could not report a call ({e.GetType().Name}).");
+            }
+
+            return null;
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Postgres.Databases;
 
@@ -20,7 +21,7 @@ internal sealed class DropListener : IDisposable
             Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = activity => CloseConnections((activity.GetTagItem("db.query.text") ?? activity.GetTagItem("db.statement")) as string),
         };
-        ActivitySource.AddActivityListener(_listener);
+        HookBoundary.Listen("close the connections to a dropped database", _listener);
     }
 
     public void Add(PostgresDatabase database) => _databases[database] = true;

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Reflection;
+using Armadillo.Testing.Callbacks;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Databases;
@@ -11,7 +12,7 @@ internal static class NpgsqlVersions
 
     static NpgsqlVersions()
     {
-        AppDomain.CurrentDomain.AssemblyLoad += (_, e) => Check(e.LoadedAssembly);
+        AppDomain.CurrentDomain.AssemblyLoad += (_, e) => HookBoundary.Run("read the version of EF Core", () => Check(e.LoadedAssembly));
         Array.ForEach(AppDomain.CurrentDomain.GetAssemblies(), Check);
     }
 

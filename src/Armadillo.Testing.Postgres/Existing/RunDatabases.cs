@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Callbacks;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Existing;
@@ -27,7 +28,7 @@ internal sealed partial class RunDatabases : IDisposable
             Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = OnCommandEnded,
         };
-        ActivitySource.AddActivityListener(_listener);
+        HookBoundary.Listen("note a database that the tests have created", _listener);
     }
 
     /// <summary>Returns the option of CREATE DATABASE with which the library creates a database of this name.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Reflection;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.AspNetCore.Identity.UI.Services;
@@ -24,6 +25,11 @@ public sealed class FakeProxyTests
     }
 
     internal interface IBulkSender : IEmailSender;
+
+    internal interface IFees
+    {
+        int GetFee();
+    }
 
     internal interface IUploads
     {
@@ -219,6 +225,18 @@ public sealed class FakeProxyTests
         Assert.Equal("the calls to IPayments.Attach, because they are made in the background", Assert.Single(log.Gaps).Text);
     }
 
+    [Fact]
+    public async Task An_error_while_a_fake_is_watched_is_a_gap_and_its_call_goes_on()
+    {
+        _services.AddSingleton<IFees>(new Fees());
+        using var provider = Build();
+
+        Assert.Equal(3, Inject<IFees>(provider).GetFee());
+
+        var gap = Assert.Single(await RecordAsync(provider, () => Task.CompletedTask));
+        Assert.Equal("the calls to IFees, because the library has failed to watch them", gap);
+    }
+
     private static T Inject<T>(ServiceProvider provider) => provider.GetRequiredService<Tuple<T>>().Item1;
 
     /// <summary>Returns the calls of a copy, and then the gaps.</summary>
@@ -262,6 +280,14 @@ public sealed class FakeProxyTests
     private sealed record Receipt(List<int> Lines, Dictionary<string, string> Headers)
     {
         public int Total => throw new InvalidOperationException($"The {Lines.Count} lines were not loaded.");
+    }
+
+    /// <summary>An immutable array without a value throws when it is counted.</summary>
+    private sealed class Fees : IFees
+    {
+        public ImmutableArray<int> Overrides { get; init; }
+
+        public int GetFee() => Overrides.IsDefault ? 3 : Overrides[0];
     }
 
     private sealed class Mailer : IEmailSender

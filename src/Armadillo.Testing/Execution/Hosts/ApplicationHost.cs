@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Callbacks;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -29,13 +30,7 @@ internal sealed partial class ApplicationHost
         _stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         Name = host.Services.GetRequiredService<IHostEnvironment>().ApplicationName;
         IsUnderTestServer = host.Services.GetService<IHostLifetime>()?.GetType().Namespace == "Microsoft.AspNetCore.TestHost";
-        foreach (var setting in host.Services.GetRequiredService<IConfiguration>().AsEnumerable())
-        {
-            foreach (Match match in PortInAddress().Matches(setting.Value ?? ""))
-            {
-                _configuredPorts.Add(int.Parse(match.Groups["port"].ValueSpan, CultureInfo.InvariantCulture));
-            }
-        }
+        HookBoundary.Run("find the addresses in the configuration of an application", () => AddConfiguredPorts(host));
     }
 
     public string Name { get; }
@@ -116,6 +111,17 @@ internal sealed partial class ApplicationHost
     public bool Uses(object topology, IEnumerable<int> ports) => _topologies.Contains(topology) || HasConfigured(ports);
 
     public bool HasConfigured(IEnumerable<int> ports) => _configuredPorts.Overlaps(ports);
+
+    private void AddConfiguredPorts(IHost host)
+    {
+        foreach (var setting in host.Services.GetRequiredService<IConfiguration>().AsEnumerable())
+        {
+            foreach (Match match in PortInAddress().Matches(setting.Value ?? ""))
+            {
+                _configuredPorts.Add(int.Parse(match.Groups["port"].ValueSpan, CultureInfo.InvariantCulture));
+            }
+        }
+    }
 
     [GeneratedRegex(@"(?:^|:|port\s*=\s*)(?<port>[0-9]{4,5})(?![0-9])", RegexOptions.IgnoreCase)]
     private static partial Regex PortInAddress();

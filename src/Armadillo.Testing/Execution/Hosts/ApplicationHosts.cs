@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -11,6 +12,7 @@ namespace Armadillo.Testing.Hosts;
 /// </summary>
 internal static class ApplicationHosts
 {
+    private const string Purpose = "watch an application in the test process";
     private const string HostingListener = "Microsoft.Extensions.Hosting";
     private const string HostBuilding = "HostBuilding";
     private const string HostBuilt = "HostBuilt";
@@ -21,7 +23,7 @@ internal static class ApplicationHosts
     private static readonly AsyncLocal<ImmutableHashSet<object>?> _topologiesInUse = new();
 
     private static readonly Lazy<IDisposable> _subscription =
-        new(static () => DiagnosticListener.AllListeners.Subscribe(new Observer<DiagnosticListener>(OnListener)));
+        new(static () => DiagnosticListener.AllListeners.Subscribe(HookBoundary.Observe<DiagnosticListener>(Purpose, OnListener)));
 
     private static ImmutableList<ApplicationHost> _hosts = [];
     private static ImmutableList<ApplicationHost> _recentHosts = [];
@@ -49,7 +51,7 @@ internal static class ApplicationHosts
             _topologiesInUse.Value = topologies.Add(topology);
         }
 
-        HostStartup.OnAddressRead();
+        HookBoundary.Run(Purpose, HostStartup.OnAddressRead);
     }
 
     private static void OnListener(DiagnosticListener listener)
@@ -57,7 +59,8 @@ internal static class ApplicationHosts
         if (listener.Name == HostingListener)
         {
             listener.Subscribe(
-                new Observer<KeyValuePair<string, object?>>(OnHostingEvent), static name => name is HostBuilding or HostBuilt);
+                HookBoundary.Observe<KeyValuePair<string, object?>>(Purpose, OnHostingEvent),
+                static name => name is HostBuilding or HostBuilt);
         }
     }
 
@@ -74,7 +77,7 @@ internal static class ApplicationHosts
         }
 
         var host = new ApplicationHost(built, _topologiesInUse.Value ?? []);
-        Built?.Invoke(host);
+        HookBoundary.Run(Purpose, () => Built?.Invoke(host));
         HostStartup.OnBuilt(host);
         ImmutableInterlocked.Update(ref _hosts, all => all.RemoveAll(other => !other.IsAlive).Add(host));
         ImmutableInterlocked.Update(ref _recentHosts, all => all.Count < RecentHostCount ? all.Add(host) : all.RemoveAt(0).Add(host));
@@ -84,7 +87,7 @@ internal static class ApplicationHosts
 
         // A request has an execution context of its own, which the work that it leaves behind inherits.
         built.Services.GetService<DiagnosticListener>()?.Subscribe(
-            new Observer<KeyValuePair<string, object?>>(requestEvent =>
+            HookBoundary.Observe<KeyValuePair<string, object?>>(Purpose, requestEvent =>
             {
                 if (requestEvent.Key == BeginRequest)
                 {
@@ -93,18 +96,5 @@ internal static class ApplicationHosts
                 }
             }),
             static name => name == BeginRequest);
-    }
-
-    private sealed class Observer<T>(Action<T> onNext) : IObserver<T>
-    {
-        public void OnNext(T value) => onNext(value);
-
-        public void OnCompleted()
-        {
-        }
-
-        public void OnError(Exception error)
-        {
-        }
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Hosts;
@@ -71,13 +72,22 @@ internal static class ApplicationThreads
     /// <summary>The runtime ends the process when this handler throws.</summary>
     private static void OnSwitched(ApplicationHost? host)
     {
-        if (_thisThread is null)
+        try
         {
-            var added = _thisThread = new KnownThread();
-            ImmutableInterlocked.Update(ref _threads, all => all.RemoveAll(thread => !thread.IsAlive).Add(added));
+            _thisThread ??= AddThread();
+            _thisThread.Host = host;
         }
+        catch (Exception e)
+        {
+            HookBoundary.Warn("follow the threads of an application", e);
+        }
+    }
 
-        _thisThread.Host = host;
+    private static KnownThread AddThread()
+    {
+        var added = new KnownThread();
+        ImmutableInterlocked.Update(ref _threads, all => all.RemoveAll(thread => !thread.IsAlive).Add(added));
+        return added;
     }
 
     private sealed class KnownThread

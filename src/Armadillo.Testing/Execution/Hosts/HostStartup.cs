@@ -12,6 +12,8 @@ namespace Armadillo.Testing.Hosts;
 /// </summary>
 internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifecycleService
 {
+    private const string Purpose = "follow the start or stop of an application";
+
     private static ImmutableList<IStartupWatcher> _allWatchers = [];
 
     /// <summary>Both events of a host are raised within its <c>Build</c>.</summary>
@@ -59,7 +61,7 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
 
             if (container.GetType() == typeof(ServiceCollection))
             {
-                found.ForEach(watcher => watcher.OnConfigured((ServiceCollection)container));
+                found.ForEach(watcher => HookBoundary.Run(Purpose, () => watcher.OnConfigured((ServiceCollection)container)));
             }
         });
     }
@@ -84,7 +86,8 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private static List<IStartupWatcher> FindWatchers() => [.. _allWatchers.Where(watcher => watcher.WatchesCaller)];
+    private static List<IStartupWatcher> FindWatchers() =>
+        [.. _allWatchers.Where(watcher => HookBoundary.Get(Purpose, () => watcher.WatchesCaller, fallback: false))];
 
     private static bool IsStartOfFactory(System.Diagnostics.StackFrame frame) =>
         frame.GetMethod()?.DeclaringType?.Name == "WebApplicationFactory`1";
@@ -94,7 +97,7 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
     {
         ApplicationThreads.Leave();
         LibraryWork.Enter();
-        return Task.WhenAll(watchers.Select(callAsync));
+        return Task.WhenAll(watchers.Select(watcher => HookBoundary.RunAsync(Purpose, () => callAsync(watcher))));
     });
 
     private void Join(IServiceCollection services)
@@ -105,7 +108,7 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
         }
 
         services.AddSingleton<IHostedService>(this);
-        watchers.ForEach(watcher => watcher.OnConfiguring(services, () => _host));
+        watchers.ForEach(watcher => HookBoundary.Run(Purpose, () => watcher.OnConfiguring(services, () => _host)));
     }
 
     private void Report(ApplicationHost host)

@@ -11,7 +11,7 @@ internal interface IStartupWatcher
     /// <summary>Called as early as a startup can be noticed, and possibly more than once.</summary>
     Task OnStartingAsync();
 
-    /// <summary>Called at the end of <c>Build</c>. An exception fails the startup.</summary>
+    /// <summary>Called at the end of <c>Build</c>. A deliberate refusal fails the startup.</summary>
     Task OnBuiltAsync(ApplicationHost host);
 
     /// <summary>Called when all hosted services have started.</summary>

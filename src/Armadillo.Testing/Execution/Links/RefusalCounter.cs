@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Links;
 
@@ -23,7 +24,7 @@ internal sealed class RefusalCounter : IDisposable
                 }
             },
         };
-        ActivitySource.AddActivityListener(_listener);
+        HookBoundary.Listen("count a refused connection", _listener);
     }
 
     public void Dispose() => _listener.Dispose();

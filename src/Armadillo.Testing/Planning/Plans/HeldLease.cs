@@ -1,5 +1,6 @@
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.Plans;

@@ -30,7 +30,7 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
             Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = Add,
         };
-        ActivitySource.AddActivityListener(_listener);
+        HookBoundary.Listen("add a request to its log", _listener);
     }
 
     public void Dispose() => _listener?.Dispose();
@@ -106,11 +106,12 @@ internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, str
 /// <summary>Remembers how each HTTP request of this process authenticates, which its activity does not say.</summary>
 internal static class RequestCredentials
 {
+    private const string Purpose = "note how a request authenticates";
     private const string RequestEvent = "System.Net.Http.HttpRequestOut";
     private const string Property = "armadillo.credentials";
 
     private static readonly Lazy<IDisposable> _subscription =
-        new(static () => DiagnosticListener.AllListeners.Subscribe(new Observer<DiagnosticListener>(Listen)));
+        new(static () => DiagnosticListener.AllListeners.Subscribe(HookBoundary.Observe<DiagnosticListener>(Purpose, Listen)));
 
     /// <summary>Starts with the first call; later ones do nothing.</summary>
     public static void Observe() => _ = _subscription.Value;
@@ -128,7 +129,7 @@ internal static class RequestCredentials
     {
         if (listener.Name == "HttpHandlerDiagnosticListener")
         {
-            var observer = new Observer<KeyValuePair<string, object?>>(Remember);
+            var observer = HookBoundary.Observe<KeyValuePair<string, object?>>(Purpose, Remember);
             listener.Subscribe(observer, static (name, _, _) => name is RequestEvent or RequestEvent + ".Start");
         }
     }
@@ -139,19 +140,6 @@ internal static class RequestCredentials
         if (Activity.Current is { } activity && request?.Headers.Authorization is { } credentials)
         {
             activity.SetCustomProperty(Property, credentials.Scheme.ToLowerInvariant());
-        }
-    }
-
-    private sealed class Observer<T>(Action<T> onNext) : IObserver<T>
-    {
-        public void OnNext(T value) => onNext(value);
-
-        public void OnCompleted()
-        {
-        }
-
-        public void OnError(Exception error)
-        {
         }
     }
 }

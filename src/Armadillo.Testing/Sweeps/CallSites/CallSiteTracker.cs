@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
 
@@ -44,7 +45,7 @@ internal sealed class CallSiteTracker(bool findsLines = true) : IDisposable
     {
         if (exchange.Request.HasResponse && !_noted.TryGetValue(exchange, out _))
         {
-            SiteSource.Shield(() => _noted.Add(exchange, new StrongBox<Sender>(FindCommon(ListCandidates(exchange)))));
+            HookBoundary.Run(SiteSource.Purpose, () => _noted.Add(exchange, new StrongBox<Sender>(FindCommon(ListCandidates(exchange)))));
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Reflection;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Sweeps;
 
@@ -24,7 +25,8 @@ internal sealed class CallerChains : IDisposable
     public CallFrame[] Take()
     {
         var stack = ReadStack();
-        var frames = stack.SkipWhile(frame => frame.Method.IsSweep).TakeWhile(frame => !frame.Method.IsScheduling).ToArray();
+        var frames = stack.SkipWhile(frame => frame.Method.IsSweep || frame.Method.IsHookBoundary)
+            .TakeWhile(frame => !frame.Method.IsScheduling).ToArray();
         if (Array.FindIndex(frames, frame => frame.Method.IsSweep) is var sweep and >= 0)
         {
             frames = frames[..(sweep + 1)];
@@ -122,10 +124,11 @@ internal sealed class CallerChains : IDisposable
                 Store(call.Chain, caller, depth);
             }
         }
-        catch (Exception)
+        catch (Exception e)
         {
             // An exception from this handler would end the process.
             call.Leave();
+            HookBoundary.Warn(SiteSource.Purpose, e);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.ExceptionServices;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Sweeps;
@@ -33,11 +34,11 @@ internal sealed class DriverCommands : IDisposable
         {
             ShouldListenTo = source => _drivers.ContainsKey(source.Name) || _networkSources.Contains(source.Name),
             Sample = Sample,
-            ActivityStarted = activity => SiteSource.Shield(() => OnStarted(activity)),
+            ActivityStarted = OnStarted,
             ActivityStopped = activity => _running.TryRemove(activity, out _),
         };
         AppDomain.CurrentDomain.FirstChanceException += Withdraw;
-        ActivitySource.AddActivityListener(_listener);
+        HookBoundary.Listen(SiteSource.Purpose, _listener);
     }
 
     /// <summary>Returns the lines of the commands that may have sent the request that has just arrived on a connection.</summary>
@@ -88,23 +89,21 @@ internal sealed class DriverCommands : IDisposable
     private ActivitySamplingResult Sample(ref ActivityCreationOptions<ActivityContext> options)
     {
         var (driver, name, tags) = (_drivers.GetValueOrDefault(options.Source.Name), options.Name, options.Tags ?? []);
-        var result = ActivitySamplingResult.None;
-        SiteSource.Shield(() =>
+        if (driver?.NeedsActivity?.Invoke(name, tags) == true)
         {
-            if (driver?.NeedsActivity?.Invoke(name, tags) == true)
-            {
-                result = ActivitySamplingResult.AllData;
-            }
-            else if (driver is null || FindConnection(driver, tags) is not { } connection)
-            {
-                _sites.Remember();
-            }
-            else if (_ports.Contains(connection.Port))
-            {
-                _lastAnnounced.Value = _announced[connection] = new AnnouncedCommand(connection, _sites.Take());
-            }
-        });
-        return result;
+            return ActivitySamplingResult.AllData;
+        }
+
+        if (driver is null || FindConnection(driver, tags) is not { } connection)
+        {
+            _sites.Remember();
+        }
+        else if (_ports.Contains(connection.Port))
+        {
+            _lastAnnounced.Value = _announced[connection] = new AnnouncedCommand(connection, _sites.Take());
+        }
+
+        return ActivitySamplingResult.None;
     }
 
     /// <summary>This is also called for the activities that only other listeners have asked for.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Tracing;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.Sweeps;
@@ -43,7 +44,7 @@ internal sealed class HttpClientCalls(SiteSource sites, IReadOnlySet<int> ports)
         }
     }
 
-    protected override void OnEventWritten(EventWrittenEventArgs eventData) => SiteSource.Shield(() =>
+    protected override void OnEventWritten(EventWrittenEventArgs eventData) => HookBoundary.Run(SiteSource.Purpose, () =>
     {
         if (eventData is { EventName: "RequestStart", Payload: [_, _, int port, string target, ..] })
         {

@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Knows from the events of EF Core which line ends a transaction, because some drivers do not trace that.</summary>
-internal sealed class MapperTransactions : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>, IDisposable
+internal sealed class MapperTransactions : IDisposable
 {
     private const string ListenerName = "Microsoft.EntityFrameworkCore";
     private const string Prefix = $"{ListenerName}.Database.Transaction.Transaction";
@@ -20,37 +21,12 @@ internal sealed class MapperTransactions : IObserver<DiagnosticListener>, IObser
     public MapperTransactions(SiteSource sites, IReadOnlyList<DriverTracing> drivers)
     {
         (_sites, _drivers) = (sites, drivers);
-        _discovery = DiagnosticListener.AllListeners.Subscribe(this);
+        _discovery = DiagnosticListener.AllListeners.Subscribe(HookBoundary.Observe<DiagnosticListener>(SiteSource.Purpose, OnListener));
     }
 
     /// <summary>Returns the lines that are committing or rolling back on a connection.</summary>
     public List<Sender> List(DriverConnection connection) =>
         [.. _ending.Values.Where(ending => ending.Connection == connection).Select(ending => ending.Sender)];
-
-    public void OnNext(DiagnosticListener value)
-    {
-        if (value.Name == ListenerName)
-        {
-            _subscriptions.Enqueue(value.Subscribe(this, name => name.StartsWith(Prefix, StringComparison.Ordinal)));
-        }
-    }
-
-    /// <summary>This also gets the events that only other observers have asked for.</summary>
-    public void OnNext(KeyValuePair<string, object?> value)
-    {
-        if (value.Key.StartsWith(Prefix, StringComparison.Ordinal))
-        {
-            SiteSource.Shield(() => Handle(value.Key[Prefix.Length..], value.Value));
-        }
-    }
-
-    public void OnCompleted()
-    {
-    }
-
-    public void OnError(Exception error)
-    {
-    }
 
     public void Dispose()
     {
@@ -58,6 +34,24 @@ internal sealed class MapperTransactions : IObserver<DiagnosticListener>, IObser
         while (_subscriptions.TryDequeue(out var subscription))
         {
             subscription.Dispose();
+        }
+    }
+
+    private void OnListener(DiagnosticListener listener)
+    {
+        if (listener.Name == ListenerName)
+        {
+            var observer = HookBoundary.Observe<KeyValuePair<string, object?>>(SiteSource.Purpose, OnEvent);
+            _subscriptions.Enqueue(listener.Subscribe(observer, name => name.StartsWith(Prefix, StringComparison.Ordinal)));
+        }
+    }
+
+    /// <summary>This also gets the events that only other observers have asked for.</summary>
+    private void OnEvent(KeyValuePair<string, object?> happened)
+    {
+        if (happened.Key.StartsWith(Prefix, StringComparison.Ordinal))
+        {
+            Handle(happened.Key[Prefix.Length..], happened.Value);
         }
     }
 

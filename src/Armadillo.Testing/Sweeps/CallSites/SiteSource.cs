@@ -1,3 +1,4 @@
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 
 namespace Armadillo.Testing.Sweeps;
@@ -11,21 +12,10 @@ internal readonly record struct Sender(CallSite? Site, long? HttpRequest);
 /// <param name="findsLines">False to save the time for reading stacks.</param>
 internal sealed class SiteSource(bool findsLines) : IDisposable
 {
+    public const string Purpose = "find the line of source that has sent a request";
+
     private readonly CallerChains _chains = new();
     private readonly SourceLines _lines = new();
-
-    /// <summary>Runs the code of a listener. A failure costs a line, and does not reach the application.</summary>
-    public static void Shield(Action listen)
-    {
-        try
-        {
-            listen();
-        }
-        catch (Exception)
-        {
-            // Reflection fails on types whose dependencies are missing, and symbols may be damaged.
-        }
-    }
 
     /// <summary>Returns the code that has led to the running listener.</summary>
     public Sender Take()
@@ -51,7 +41,8 @@ internal sealed class SiteSource(bool findsLines) : IDisposable
     {
         if (findsLines)
         {
-            Shield(read);
+            // Reflection fails on types whose dependencies are missing, and symbols may be damaged.
+            HookBoundary.Run(Purpose, read);
         }
     }
 }

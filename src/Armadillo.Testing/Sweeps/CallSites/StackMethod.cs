@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Sweeps;
 
@@ -34,6 +35,7 @@ internal sealed class StackMethod
         (Definition, Owner) = (method, owner);
         IsAsync = method.Name == nameof(IAsyncStateMachine.MoveNext) && type.IsAssignableTo(typeof(IAsyncStateMachine));
         IsScheduling = type.Assembly == typeof(Task).Assembly && IsSchedulingCode(method, type);
+        IsHookBoundary = (type.DeclaringType ?? type) == typeof(HookBoundary);
         IsSweep = owner == AssemblyOwner.Testing && $"{type.Namespace}".StartsWith(typeof(CallSite).Namespace!, StringComparison.Ordinal);
 
         var name = IsAsync ? type.Name : method.Name;
@@ -80,6 +82,9 @@ internal sealed class StackMethod
 
     /// <summary>Whether it belongs to a sweep, whose own reads are not the work of the test that awaits it.</summary>
     public bool IsSweep { get; }
+
+    /// <summary>Whether it only passes a call on to a listener.</summary>
+    public bool IsHookBoundary { get; }
 
     public bool IsLambda { get; }
 

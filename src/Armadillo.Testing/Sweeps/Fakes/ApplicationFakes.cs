@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 
 namespace Armadillo.Testing.Sweeps;
@@ -9,6 +10,9 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="code">Tells the tests from the application.</param>
 internal sealed class ApplicationFakes(TestCode code)
 {
+    private const string Purpose = "watch the calls to a fake";
+    private const string OwnError = "the library has failed to watch them";
+
     private readonly ConditionalWeakTable<object, ConcurrentDictionary<Type, object>> _proxies = [];
     private readonly ConcurrentDictionary<FakeGap, bool> _unwatched = [];
     private volatile FakeCallLog? _log;
@@ -30,10 +34,29 @@ internal sealed class ApplicationFakes(TestCode code)
 
     public void AddUnwatched(Type service, string reason) => _unwatched[FakeGap.Of(service, reason)] = true;
 
+    /// <summary>Runs a step of watching fakes inside a call of the user. An error in it becomes a gap.</summary>
+    /// <param name="service">The interface; null for a step that concerns all.</param>
+    /// <param name="step">The step.</param>
+    public void Watch(Type? service, Action step)
+    {
+        if (!HookBoundary.Run(Purpose, step))
+        {
+            var gap = service is null ? new FakeGap("fakes", $"the calls to fakes, because {OwnError}") : FakeGap.Of(service, OwnError);
+            _unwatched[gap] = true;
+        }
+    }
+
     /// <param name="service">The interface that was asked for.</param>
     /// <param name="target">What its registration has returned.</param>
     /// <param name="obstacle">Why the interface can have no proxy; null when it can.</param>
     public object HandOut(Type service, object? target, string? obstacle)
+    {
+        var result = target;
+        Watch(service, () => result = ChooseProxyOrTarget(service, target, obstacle));
+        return result!;
+    }
+
+    private object ChooseProxyOrTarget(Type service, object? target, string? obstacle)
     {
         if (target is null or FakeProxy || !code.IsFake(target.GetType()))
         {

@@ -33,15 +33,9 @@ internal class FakeProxy : DispatchProxy
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
-        var (method, log) = (targetMethod!, _fakes.Log);
-        var isCommand = IsCommand(method) || _fakes.KeptMethods.ContainsKey(method);
-        if (isCommand)
-        {
-            log?.Add(_service, method, new FakeArguments(_fakes.Code, method, args!));
-        }
-
-        // Only the tests' own calls teach, so that all runs of a sweep compare the same methods.
-        int? count = isCommand || log is not null || method.IsSpecialName ? null : CountListedItems();
+        var method = targetMethod!;
+        int? count = null;
+        _fakes.Watch(_service, () => count = NoteCall(method, args!));
         var result = method.Invoke(_target, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
         if (count is not null)
         {
@@ -55,13 +49,13 @@ internal class FakeProxy : DispatchProxy
 
         return result;
 
-        void NoteIfListed()
+        void NoteIfListed() => _fakes.Watch(_service, () =>
         {
             if (_fakes.Log is null && CountListedItems() > count)
             {
                 _fakes.KeptMethods[method] = true;
             }
-        }
+        });
     }
 
     private static IEnumerable<MethodInfo> ListMethods(Type service) =>
@@ -80,6 +74,20 @@ internal class FakeProxy : DispatchProxy
             || parameters.Exists(parameter => parameter.GetRequiredCustomModifiers().Length > 0)
             || types.Any(type => type.IsByRefLike || type.IsPointer || type.IsFunctionPointer)
             || method.GetGenericArguments().Any(type => type.GenericParameterAttributes.HasFlag(GenericParameterAttributes.AllowByRefLike));
+    }
+
+    /// <returns>The number of items in the lists of the fake, if the call may turn out to be a command; otherwise null.</returns>
+    private int? NoteCall(MethodInfo method, object?[] arguments)
+    {
+        var log = _fakes.Log;
+        if (IsCommand(method) || _fakes.KeptMethods.ContainsKey(method))
+        {
+            log?.Add(_service, method, new FakeArguments(_fakes.Code, method, arguments));
+            return null;
+        }
+
+        // Only the tests' own calls teach, so that all runs of a sweep compare the same methods.
+        return log is not null || method.IsSpecialName ? null : CountListedItems();
     }
 
     /// <summary>A dictionary may be the cache of a query, and a mock lists every call, so neither is evidence.</summary>

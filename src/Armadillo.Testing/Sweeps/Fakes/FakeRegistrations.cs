@@ -13,7 +13,15 @@ internal static class FakeRegistrations
     /// <param name="isIgnored">Gets the name of an interface, and returns whether its fake is left alone. Default: none is.</param>
     public static void Wrap(IServiceCollection services, TestCode code, Predicate<string>? isIgnored = null)
     {
-        var (fakes, faked) = (new ApplicationFakes(code), new HashSet<Type>());
+        var fakes = new ApplicationFakes(code);
+        fakes.Watch(service: null, () => Replace(services, fakes, isIgnored));
+        services.AddSingleton(fakes);
+    }
+
+    private static void Replace(IServiceCollection services, ApplicationFakes fakes, Predicate<string>? isIgnored)
+    {
+        var code = fakes.Code;
+        var faked = new HashSet<Type>();
         var registrations = services.Select(descriptor => new Registration(descriptor)).ToList();
         var parametersOfTests = registrations.Select(other => other.CreatedType).OfType<Type>()
             .Where(code.IsFake).SelectMany(type => type.GetConstructors()).SelectMany(constructor => constructor.GetParameters())
@@ -52,8 +60,6 @@ internal static class FakeRegistrations
         {
             SingletonCreation.Watch(services, faked, code);
         }
-
-        services.AddSingleton(fakes);
     }
 
     private static bool MayBeFake(Registration registration, TestCode code)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Time;
 using Microsoft.Extensions.DependencyInjection;

@@ -138,7 +138,10 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         return ApplicationIdentity.Of(names.Prepend(host.Name), services, host.FindService<IConfiguration>());
     }
 
-    private async Task ObserveAsync(ApplicationHost host, IServiceCollection services, Func<Task<CapturedRequest>> passAsync)
+    private Task ObserveAsync(ApplicationHost host, IServiceCollection services, Func<Task<CapturedRequest>> passAsync) =>
+        UnwatchedRequests.RecordOrAddAsync(Ledger, host.Name, passAsync, passOnceAsync => RecordAsync(host, services, passOnceAsync));
+
+    private async Task RecordAsync(ApplicationHost host, IServiceCollection services, Func<Task<CapturedRequest>> passAsync)
     {
         var test = FindTest(host);
         if (test is { IsSweeping: false })
@@ -223,6 +226,16 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         try
         {
             await test.SweepAsync(requests, _selection, restoreAfterwards).ConfigureAwait(false);
+        }
+        catch (Exception e) when (restoreAfterwards && !HookBoundary.IsDeliberate(e))
+        {
+            // The test is stopping its application, and will not get this exception.
+            foreach (var request in requests)
+            {
+                UnwatchedRequests.Add(Ledger, request.Captured, UnwatchedRequests.OwnError, test: null, onlyIfUnsafe: request.OnlyReads);
+            }
+
+            throw;
         }
         finally
         {

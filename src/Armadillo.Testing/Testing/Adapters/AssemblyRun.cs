@@ -7,6 +7,7 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
 using Microsoft.Extensions.DependencyInjection;
@@ -174,11 +175,6 @@ public sealed class AssemblyRun : IAsyncDisposable
         }
 
         List<RequirementAttribute> allRequirements = [.. requirements, .. TestClasses.GetRequirements(testClass)];
-        if (FindMissingTool(allRequirements) is { } reason)
-        {
-            throw new TestSkippedException(reason);
-        }
-
         var setUp = SetUps.Find(testClass);
         SetUpScope.Leave();
         TestFixtures fixtures;
@@ -189,15 +185,18 @@ public sealed class AssemblyRun : IAsyncDisposable
         }
         catch (Exception e) when (!run.CancellationToken.IsCancellationRequested)
         {
+            SkipIfToolIsMissing(allRequirements);
             CiReport.Annotate("Servers could not be started", e, seen: null, testClass, run.Test.MethodName);
             throw;
         }
 
+        // Not earlier, because a fixture may install the tool.
+        SkipIfToolIsMissing(allRequirements);
         Interlocked.Increment(ref _testCount);
         return await TestScope.BeginAsync(this, run, fixtures, allRequirements).ConfigureAwait(false);
     }
 
-    /// <summary>Returns why a <see cref="RequiresToolAttribute"/> skips a test, or null. No fixture has to start for that.</summary>
+    /// <summary>Returns why a <see cref="RequiresToolAttribute"/> would skip a test at this moment, or null.</summary>
     /// <param name="testClass">The class of the test.</param>
     /// <param name="method">Its method; <see langword="null"/> when it has none.</param>
     public static string? FindMissingTool(Type testClass, MethodInfo? method)
@@ -242,10 +241,18 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal void Remove(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
 
-    /// <summary>The code that builds an application can give it the address of any servers that it knows, without a trace.</summary>
     private static string? FindMissingTool(IEnumerable<object> requirements) =>
         requirements.OfType<RequiresToolAttribute>().Select(tool => tool.FindSkipReason()).FirstOrDefault(reason => reason is not null);
 
+    private static void SkipIfToolIsMissing(List<RequirementAttribute> requirements)
+    {
+        if (FindMissingTool(requirements) is { } reason)
+        {
+            throw new TestSkippedException(reason);
+        }
+    }
+
+    /// <summary>The code that builds an application can give it the address of any servers that it knows, without a trace.</summary>
     private void NotePossibleClient(ApplicationHost host)
     {
         var test = TestScope.Find(this);

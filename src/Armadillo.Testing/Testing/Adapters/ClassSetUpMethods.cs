@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Adapters;
 
@@ -18,11 +19,17 @@ public static class ClassSetUpMethods
     {
         ArgumentNullException.ThrowIfNull(runs);
         ArgumentNullException.ThrowIfNull(isSetUp);
+        var type = HookBoundary.Get("find the class set-up that is calling", () => FindCallingClass(isSetUp), fallback: null);
+        return type is null ? null : runs.Get(type.Assembly).SetUps.GetUnclaimed(type);
+    }
+
+    private static Type? FindCallingClass(Func<MethodInfo, bool> isSetUp)
+    {
         foreach (var frame in new StackTrace().GetFrames())
         {
             if (FindSourceMethod(frame.GetMethod()) is { IsStatic: true, DeclaringType: { } type } method && isSetUp(method))
             {
-                return runs.Get(type.Assembly).SetUps.GetUnclaimed(type);
+                return type;
             }
         }
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Callbacks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -52,7 +53,11 @@ public static class TestOutputLogging
 
         public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            write($"{logLevel} {category}: {formatter(state, exception)}{(exception is null ? "" : $"{Environment.NewLine}{exception}")}");
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            HookBoundary.Run("write a log message to the output of a test", () =>
+                write($"{logLevel} {category}: {formatter(state, exception)}{(exception is null ? "" : Environment.NewLine)}{exception}"));
+        }
     }
 }

@@ -189,7 +189,7 @@ internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
 
         if (Inherited is { Host: { } inherited } && IsApplication(host) && !IsShared(inherited))
         {
-            throw RefuseInherited(inherited);
+            throw HookBoundary.AsRefusal(RefuseInherited(inherited));
         }
 
         startup.Host = host;

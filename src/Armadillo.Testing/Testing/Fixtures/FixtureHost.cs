@@ -3,6 +3,7 @@ using System.Transactions;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Fixtures;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Fixtures;
 
@@ -9,13 +10,17 @@ namespace Armadillo.Testing.Fixtures;
 /// <param name="IsAsynchronous">Whether it goes on after it has returned, as in a <c>Lazy&lt;Task&gt;</c>.</param>
 internal sealed record SharedInitialization(Type Owner, bool IsAsynchronous)
 {
+    private const string Purpose = "find out whether a static initializer is calling";
     private const string StaticConstructor = ".cctor";
 
     /// <summary>Whether the calling code fills a static field, or a cache or lazy value that may be in one.</summary>
-    public static bool MayBeRunning => ListCallers().Exists(method => method.Name is StaticConstructor or "GetOrAdd" || IsLazy(method));
+    public static bool MayBeRunning => HookBoundary.Get(
+        Purpose, static () => ListCallers().Exists(method => method.Name is StaticConstructor or "GetOrAdd" || IsLazy(method)), false);
 
     /// <summary>Returns the static constructor or the factory of a static lazy value that is calling; null when there is none.</summary>
-    public static SharedInitialization? Find()
+    public static SharedInitialization? Find() => HookBoundary.Get(Purpose, FindOnStack, fallback: null);
+
+    private static SharedInitialization? FindOnStack()
     {
         var callers = ListCallers();
         for (var index = 0; index < callers.Count; index++)

@@ -3,6 +3,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.MigrationFolders.Reading;
 using Armadillo.Testing.MigrationFolders.Tools;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.MigrationFolders;
 

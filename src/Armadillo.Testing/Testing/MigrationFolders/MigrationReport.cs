@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.MigrationFolders.Reading;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.MigrationFolders;
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.TestBeds;
 

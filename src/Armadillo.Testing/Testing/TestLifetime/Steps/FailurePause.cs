@@ -1,5 +1,6 @@
 using Armadillo.Testing.FailureData;
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.TestLifetime.Steps;

@@ -1,7 +1,6 @@
 using System.Text;
-using Armadillo.Testing.Native;
 
-namespace Armadillo.Testing.Logs;
+namespace Armadillo.Testing.Native;
 
 /// <summary>Writes a line to the console of the test run, not to the captured output of a test.</summary>
 internal static class ConsoleLine

@@ -57,7 +57,6 @@ public sealed class ArmadilloTestsAttribute : NUnitAttribute, IApplyToContext, I
         foreach (var child in test.Tests)
         {
             Prepare(child, isDebugging);
-            MissingTools.Ignore(child);
         }
     }
 }

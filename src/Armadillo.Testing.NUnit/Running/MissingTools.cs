@@ -1,24 +1,71 @@
 using Armadillo.Testing.Adapters;
+using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
 
 namespace Armadillo.Testing.NUnit.Running;
 
-/// <summary>Keeps NUnit from running the one-time set-ups of tests that lack a tool, because those may start the servers.</summary>
+/// <summary>
+/// Skips a suite whose tests all lack a tool, if its one-time code fails. That code still runs, because it may install the tool.
+/// </summary>
 internal static class MissingTools
 {
-    /// <summary>Marks a suite as ignored if each of its tests lacks a tool.</summary>
-    public static void Ignore(ITest test)
+    /// <summary>Replaces the one-time methods of such a suite in NUnit's arrays.</summary>
+    public static void WrapOneTimeMethods(TestSuite suite)
     {
-        if (test is TestSuite { RunState: RunState.Runnable } suite && FindSkipReason(suite) is { } reason)
+        if (FindSkipReason(suite) is not null)
         {
-            suite.RunState = RunState.Ignored;
-            suite.Properties.Set(PropertyNames.SkipReason, reason);
+            Wrap(suite.OneTimeSetUpMethods, isTearDown: false);
+            Wrap(suite.OneTimeTearDownMethods, isTearDown: true);
+        }
+    }
+
+    /// <summary>Creates the class of such a suite just before NUnit would, which has no hook around a constructor.</summary>
+    public static void ConstructOrIgnore(Test suite)
+    {
+        var hasOneInstance = suite is SetUpFixture or TestFixture { LifeCycle: LifeCycle.SingleInstance };
+        if (!hasOneInstance || suite is not { RunState: RunState.Runnable, TypeInfo: { IsStaticClass: false } type })
+        {
+            return;
+        }
+
+        if (type is TestClassTypeInfo || FindSkipReason(suite) is null)
+        {
+            return;
+        }
+
+        using var context = new TestExecutionContext.IsolatedContext();
+        TestExecutionContext.CurrentContext.CurrentTest = suite;
+        try
+        {
+            suite.Fixture ??= type.Construct(suite.Arguments);
+        }
+        catch (Exception)
+        {
+            // If the tool is there by now, NUnit calls the constructor again, and reports its exception.
+            if (FindSkipReason(suite) is { } reason)
+            {
+                suite.RunState = RunState.Ignored;
+                suite.Properties.Set(PropertyNames.SkipReason, reason);
+            }
+        }
+    }
+
+    /// <summary>Runs one-time code of a suite, and turns its failure into a skip if each test still lacks a tool.</summary>
+    public static T RunOrIgnore<T>(ITest suite, Func<T> code)
+    {
+        try
+        {
+            return code();
+        }
+        catch (Exception) when (FindSkipReason(suite) is { } reason)
+        {
+            throw new IgnoreException(reason);
         }
     }
 
     /// <summary>Returns the reason of the first test if each test below lacks a tool, and otherwise null.</summary>
-    public static string? FindSkipReason(ITest test)
+    private static string? FindSkipReason(ITest test)
     {
         if (!test.IsSuite)
         {
@@ -29,5 +76,57 @@ internal static class MissingTools
 
         var reasons = test.Tests.Select(FindSkipReason).TakeWhile(reason => reason is not null).ToList();
         return reasons.Count == test.Tests.Count ? reasons.FirstOrDefault() : null;
+    }
+
+    private static void Wrap(IMethodInfo[] methods, bool isTearDown)
+    {
+        for (var index = 0; index < methods.Length; index++)
+        {
+            methods[index] = new OneTimeMethod(methods[index], isTearDown);
+        }
+    }
+
+    private sealed class OneTimeMethod(IMethodInfo inner, bool isTearDown)
+        : MethodWrapper(inner.TypeInfo.Type, inner.MethodInfo), IMethodInfo
+    {
+        object? IMethodInfo.Invoke(object? fixture, params object?[]? args)
+        {
+            var suite = TestExecutionContext.CurrentContext.CurrentTest;
+            try
+            {
+                return inner.Invoke(fixture, args) switch
+                {
+                    Task task => AwaitAsync(task, suite),
+                    ValueTask task => AwaitAsync(task.AsTask(), suite),
+                    var result => result,
+                };
+            }
+            catch (Exception) when (FindSkipReason(suite) is { } reason)
+            {
+                Ignore(reason);
+                return Task.CompletedTask;
+            }
+        }
+
+        private async Task AwaitAsync(Task method, ITest suite)
+        {
+            try
+            {
+                await method.ConfigureAwait(false);
+            }
+            catch (Exception) when (FindSkipReason(suite) is { } reason)
+            {
+                Ignore(reason);
+            }
+        }
+
+        /// <summary>At the teardown, the tests have been skipped already.</summary>
+        private void Ignore(string reason)
+        {
+            if (!isTearDown)
+            {
+                throw new IgnoreException(reason);
+            }
+        }
     }
 }

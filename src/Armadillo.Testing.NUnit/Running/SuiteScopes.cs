@@ -32,6 +32,7 @@ internal static class SuiteScopes
             });
             TestTree.SetScope(suite, scope);
             SkippingMethod.Wrap(suite.SetUpMethods);
+            MissingTools.WrapOneTimeMethods(suite);
             Announce(suite.OneTimeSetUpMethods, isTearDown: false);
             Announce(suite.OneTimeTearDownMethods, isTearDown: true);
         }
@@ -126,6 +127,7 @@ internal static class SuiteScopes
             else if (own is not null)
             {
                 work.Completed += (_, _) => own.End();
+                MissingTools.ConstructOrIgnore(work.Test);
             }
 
             inner.Dispatch(work);

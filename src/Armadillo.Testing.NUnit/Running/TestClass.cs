@@ -41,11 +41,6 @@ internal sealed class TestClass(Type type, IReadOnlyList<object?> suppliedArgume
             return;
         }
 
-        if (MissingTools.FindSkipReason(FindTestFixture(currentTest)!) is { } reason)
-        {
-            throw new IgnoreException(reason);
-        }
-
         Run = TestTree.GetRun(currentTest) ?? (_ownRun = sharesFixtures
             ? throw new InvalidOperationException(
                 $"{type.Name} shares its fixtures with the assembly, which needs [assembly: {nameof(ArmadilloTestsAttribute)[..^"Attribute".Length]}].")
@@ -53,7 +48,8 @@ internal sealed class TestClass(Type type, IReadOnlyList<object?> suppliedArgume
         using (Run.Enter())
         {
             var arguments = FillInFixtures([.. TestTree.GetEnclosingFixtures(currentTest)]);
-            _scope = Blocking.Wait(() => ClassScope.BeginAsync(Run, type, arguments, sharesFixtures));
+            _scope = MissingTools.RunOrIgnore(
+                FindTestFixture(currentTest)!, () => Blocking.Wait(() => ClassScope.BeginAsync(Run, type, arguments, sharesFixtures)));
         }
     }
 

@@ -32,6 +32,7 @@ internal static class TestClassFixtureBuilder
             fixture.MakeInvalid("[DependsOnFixture] does not work with [TopologyTests]. Use [Order], or [DependsOnTest] within one class.");
         }
 
+        MissingTools.WrapOneTimeMethods(fixture);
         return fixture;
     }
 }
@@ -43,8 +44,9 @@ internal sealed class TestClassTypeInfo(TestClass testClass) : TypeWrapper(testC
 
     IMethodInfo[] ITypeInfo.GetMethods(BindingFlags flags) => [.. GetMethods(flags).Select(m => new ScopedMethod(m))];
 
-    object ITypeInfo.Construct(object?[]? args) =>
-        Construct(NUnitTestRun.Current.Value is { Scope: { } scope } ? scope.CompleteArguments(testClass.Arguments) : testClass.CompleteArguments());
+    object ITypeInfo.Construct(object?[]? args) => NUnitTestRun.Current.Value is { Scope: { } scope }
+        ? Construct(scope.CompleteArguments(testClass.Arguments))
+        : MissingTools.RunOrIgnore(TestExecutionContext.CurrentContext.CurrentTest, () => Construct(testClass.CompleteArguments()));
 }
 
 /// <summary>Reads the parameters of the only public constructor of a test class.</summary>

@@ -61,6 +61,46 @@ public sealed partial class WithoutServer(MissingServer fixture)
     public void Is_skipped() => Check.True(fixture is null);
 }
 
+/// <summary>Installs a tool when it starts.</summary>
+public sealed class InstallingServer : ScenarioServer
+{
+    public const string Tool = "a-tool-of-the-fixture";
+
+    private static readonly Lock _pathLock = new();
+
+    /// <summary>Creates an executable in a directory of its own, and adds that to PATH.</summary>
+    public static void Install(string name)
+    {
+        var directory = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "installed-tools", name)).FullName;
+        var tool = Path.Combine(directory, name);
+        if (!File.Exists(tool))
+        {
+            File.CreateSymbolicLink(tool, "/bin/sh");
+        }
+
+        lock (_pathLock)
+        {
+            Environment.SetEnvironmentVariable("PATH", $"{Environment.GetEnvironmentVariable("PATH")}{Path.PathSeparator}{directory}");
+        }
+    }
+
+    protected override Task OnStartedAsync(CancellationToken cancellationToken)
+    {
+        Install(Tool);
+        return Task.CompletedTask;
+    }
+}
+
+#if TOPOLOGY_TESTS
+[TopologyTests]
+#endif
+[RequiresTool(InstallingServer.Tool)]
+public sealed partial class WithInstalledTool(InstallingServer fixture)
+{
+    [Test]
+    public void Runs() => Check.True(fixture is not null);
+}
+
 /// <summary>Tests with requirements.</summary>
 #if TOPOLOGY_TESTS
 [TopologyTests]

@@ -175,7 +175,10 @@ public abstract class SharedScenarioTests(SuiteRun run)
     }
 
     [Fact]
-    public void A_missing_tool_skips_the_test_before_its_fixture_can_fail_to_start()
+    public void A_tool_that_the_fixture_installs_is_found() => Assert.Equal("Passed", run["WithInstalledTool.Runs"].Outcome);
+
+    [Fact]
+    public void A_missing_tool_skips_the_test_whose_fixture_cannot_start()
     {
         var skipped = run["WithoutServer.Is_skipped"];
 

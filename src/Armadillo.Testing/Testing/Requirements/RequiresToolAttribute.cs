@@ -4,7 +4,8 @@ using Armadillo.Testing.Processes;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// Skips a test unless an executable, such as <c>gdb</c> or <c>postgres</c>, is installed. This is checked before its fixtures start.
+/// Skips a test unless an executable, such as <c>gdb</c> or <c>postgres</c>, is installed. A fixture may install it. If a fixture fails
+/// while the executable is missing, the test is skipped too.
 /// </summary>
 /// <param name="program">
 /// The name of an executable on PATH, or its path. An executable of a kit's server is also found where that kit finds it.

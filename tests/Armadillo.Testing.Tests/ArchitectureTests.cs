@@ -68,6 +68,21 @@ public sealed partial class ArchitectureTests
             .Where(path => !path.Contains("/obj/", StringComparison.Ordinal) && File.ReadAllText(path).Contains("OperatingSystem.Is", StringComparison.Ordinal))
             .Select(Path.GetFileName));
 
+    /// <summary>These are the ways in which .NET calls the library inside a call of the user (docs/design/hooks.md).</summary>
+    [Theory]
+    [InlineData("AddActivityListener", "HookBoundary StartupHook")]
+    [InlineData("IObserver<", "HookBoundary")]
+    [InlineData(": EventListener", "HttpClientCalls TracedRequests")]
+    [InlineData("FirstChanceException +=", "CopyExceptions DriverCommands")]
+    [InlineData("AssemblyLoad +=", "NpgsqlVersions")]
+    [InlineData(": IStartupFilter", "CaptureFilter")]
+    [InlineData(": ILoggerProvider", "TestOutputLogging")]
+    public void Only_the_listed_files_hook_into_the_calls_of_the_user(string hook, string files) => Assert.Equal(
+        files.Split(' '),
+        Directory.GetDirectories(_sources).SelectMany(FindFiles)
+            .Where(path => File.ReadAllText(path).Contains(hook, StringComparison.Ordinal))
+            .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
+
     [Fact]
     public void Folders_of_a_project_have_no_circular_dependencies()
     {

@@ -100,6 +100,8 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         _data.OnRestored();
     }
 
+    public override Task<long?> CountWritesAsync(CancellationToken cancellationToken) => WriteCounter.ReadAsync(server, cancellationToken);
+
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         using var primary = await server.ConnectToPrimaryAsync(cancellationToken).ConfigureAwait(false);

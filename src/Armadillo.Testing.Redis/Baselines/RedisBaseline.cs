@@ -90,6 +90,9 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
         }
     }
 
+    public override Task<long?> CountWritesAsync(CancellationToken cancellationToken) =>
+        WriteCounter.ReadAsync(Instance, cancellationToken);
+
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
-using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
@@ -26,6 +25,7 @@ public sealed class SetUpScope
     /// <summary>The fixtures whose servers it has had to itself.</summary>
     private readonly ConcurrentDictionary<ITopologyFixture, bool> _taken = new(ReferenceEqualityComparer.Instance);
     private readonly LockOrder _lockOrder;
+    private readonly SetUpRequests _requests;
     private readonly Lock _lock = new();
     private volatile Task? _firstTest;
     private int _endedChildCount;
@@ -42,6 +42,7 @@ public sealed class SetUpScope
         _parent = parent;
         _description = description;
         _lockOrder = new LockOrder(run, description);
+        _requests = new SetUpRequests(this);
         SetUp = run.SetUps.Create(description, parent?.SetUp);
         Access = SetUpAccess.WholeClass;
     }
@@ -100,7 +101,8 @@ public sealed class SetUpScope
             Block(async () =>
             {
                 await WaitForLockOrderAsync(canBeFirst: true).ConfigureAwait(false);
-                List<ITopologyFixture> known = [.. _taken.Keys, .. FindInStaticFields(), .. FindSharedFixtures()];
+                var inFields = HookBoundary.Get("find the fixtures in static fields", FindInStaticFields, fallback: []);
+                List<ITopologyFixture> known = [.. _taken.Keys, .. inFields, .. FindSharedFixtures()];
                 await TakeAsync(known, isBeforeCode: true).ConfigureAwait(false);
             });
         }
@@ -153,7 +155,7 @@ public sealed class SetUpScope
         Block(async () =>
         {
             // A set-up that has failed after its once-only work has still done that for the other classes.
-            await SaveOnceOnlyWorkAsync().ConfigureAwait(false);
+            await _requests.SaveCompletedAsync(canWait: true).ConfigureAwait(false);
             await SetUp.Servers.EndAsync().ConfigureAwait(false);
         });
         _lockOrder.LetOthersBegin();
@@ -222,12 +224,11 @@ public sealed class SetUpScope
     internal async Task OpenAsync(ITopologyFixture fixture, TestBed testBed)
     {
         _taken[fixture] = true;
-        SetUp.Guards.NoteCaller();
-        await SaveOnceOnlyWorkAsync().ConfigureAwait(false);
+        await _requests.OnAddressReadAsync().ConfigureAwait(false);
         if (SetUp.Servers.Find(testBed) is not { IsOpen: true })
         {
             await RunOutsideAsync(() => SetUp.Servers.OpenAsync([testBed])).ConfigureAwait(false);
-            SetUp.Guards.Listen(OnRequestAfterOnceOnlyWork);
+            _requests.Listen();
         }
     }
 
@@ -311,26 +312,6 @@ public sealed class SetUpScope
         }
     }
 
-    private Task SaveOnceOnlyWorkAsync()
-    {
-        if (SetUp.Servers.HasLeases && SetUp.Guards.HasCompleted)
-        {
-            return RunOutsideAsync(() => SetUp.Servers.SaveOnceOnlyWorkAsync(canWait: true));
-        }
-
-        return Task.CompletedTask;
-    }
-
-    /// <summary>The test server of ASP.NET Core handles a request without the execution context of the set-up that has sent it.</summary>
-    private void OnRequestAfterOnceOnlyWork(ActivitySource source)
-    {
-        var isOwnCode = Current == this;
-        if (isOwnCode || source.Name == "Microsoft.AspNetCore")
-        {
-            Block(() => SetUp.Servers.SaveOnceOnlyWorkAsync(canWait: isOwnCode));
-        }
-    }
-
     private async Task StartInSetUpAsync(List<ITopologyFixture> fixtures, Func<Task> startApplicationsAsync)
     {
         // Where no set-up has had the servers, the first test captures the baseline with the startup in it.
@@ -368,10 +349,7 @@ public sealed class SetUpScope
 
         // Code that asks for servers which cannot be used gets the exception then, and so does each test.
         await SetUp.Servers.OpenAsync(testBeds, isBeforeCode).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (SetUp.Servers.HasLeases)
-        {
-            SetUp.Guards.Listen(OnRequestAfterOnceOnlyWork);
-        }
+        _requests.Listen();
     }
 
     private List<ITopologyFixture> FindInStaticFields()

@@ -9,6 +9,7 @@ internal sealed class FieldFlow
     private readonly CallGraph _calls;
     private readonly ImmutableHashSet<FieldInfo>[] _inputs;
     private readonly HashSet<FieldInfo> _overwritten = [];
+    private readonly List<int> _statementOffsets = [];
 
     /// <summary>By the number of a local variable, or by its field in a state machine.</summary>
     private readonly Dictionary<object, ImmutableHashSet<FieldInfo>> _locals = [];
@@ -30,11 +31,25 @@ internal sealed class FieldFlow
     /// <summary>Returns the fields on which the operands of an instruction depend.</summary>
     public IReadOnlySet<FieldInfo> GetInputs(int index) => _inputs[index];
 
+    /// <summary>
+    /// Returns the offsets around an instruction between which the evaluation stack is never empty. A stack frame is no more exact.
+    /// </summary>
+    public (int First, int Last) FindStatement(int offset)
+    {
+        var next = _statementOffsets.FindIndex(start => start > offset);
+        return (_statementOffsets.FindLast(start => start <= offset), next < 0 ? int.MaxValue : _statementOffsets[next] - 1);
+    }
+
     private void Execute(IlInstruction instruction, int index)
     {
         var arrivals = _jumps.FindAll(jump => jump.Target == index);
         _jumps.RemoveAll(jump => jump.Target <= index);
         arrivals.ForEach(MergeStack);
+        if (_stack.Count == 0)
+        {
+            _statementOffsets.Add(instruction.Offset);
+        }
+
         var inputs = _inputs[index] = Pop(instruction.PopCount);
         var result = Evaluate(instruction, inputs);
         if (instruction.Constant is 0 or 1)

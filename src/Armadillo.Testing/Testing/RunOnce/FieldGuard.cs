@@ -22,15 +22,16 @@ internal sealed class FieldGuard(FieldInfo root, IReadOnlyList<FieldInfo> path, 
     /// <summary>Whether the guard is the <c>Authorization</c> header of the client in the field.</summary>
     public bool IsLogin { get; init; }
 
-    public override int CountRuns(bool countsUnfinished)
+    protected override bool ReadMayRun()
     {
-        var value = StaticFields.Peek(root);
-        foreach (var member in path)
-        {
-            var singleton = member.DeclaringType!.IsInstanceOfType(value) ? value : Unwrap(value);
-            value = member.DeclaringType.IsInstanceOfType(singleton) ? member.GetValue(singleton) : null;
-        }
+        var value = ReadValue();
+        var isCache = value is IEnumerable and not string || value?.GetType().Name == "MemoryCache";
+        return isCache || ReadRuns(countsUnfinished: false) == 0;
+    }
 
+    protected override int ReadRuns(bool countsUnfinished)
+    {
+        var value = ReadValue();
         if (IsLogin)
         {
             return Unwrap(value) is HttpClient { DefaultRequestHeaders.Authorization: not null } ? 1 : 0;
@@ -102,5 +103,17 @@ internal sealed class FieldGuard(FieldInfo root, IReadOnlyList<FieldInfo> path, 
 
         var isCreated = type.GetProperty(nameof(Lazy<>.IsValueCreated))!.GetValue(value) is true;
         return isCreated ? type.GetProperty(nameof(Lazy<>.Value))!.GetValue(value) ?? true : null;
+    }
+
+    private object? ReadValue()
+    {
+        var value = StaticFields.Peek(root);
+        foreach (var member in path)
+        {
+            var singleton = member.DeclaringType!.IsInstanceOfType(value) ? value : Unwrap(value);
+            value = member.DeclaringType.IsInstanceOfType(singleton) ? member.GetValue(singleton) : null;
+        }
+
+        return value;
     }
 }

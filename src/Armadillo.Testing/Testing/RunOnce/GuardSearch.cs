@@ -15,6 +15,9 @@ internal sealed record GuardField(FieldInfo Field, ServerEffect RemainingWork, M
 
     /// <summary>Whether the code checks the <c>Authorization</c> header of the client in the field, and not the field itself.</summary>
     public bool IsLogin { get; init; }
+
+    /// <summary>The code that is on the stack when the guarded work begins; null when it is not known.</summary>
+    public CodeRange? Range { get; init; }
 }
 
 /// <summary>
@@ -32,7 +35,7 @@ internal sealed class GuardSearch(CallGraph calls)
     {
         if (!_guards.TryGetValue(method, out var guards))
         {
-            _guards[method] = guards = [.. calls.Read(method).SelectMany((_, index) => FindAt(method, index)).Distinct()];
+            _guards[method] = guards = [.. calls.Read(method).SelectMany((_, index) => FindAt(method, index))];
         }
 
         return guards;
@@ -41,6 +44,18 @@ internal sealed class GuardSearch(CallGraph calls)
     /// <summary>Returns the constant that a number or flag has until the work is done, such as 1 for <c>_isFirst = true</c>.</summary>
     public int FindInitialValue(FieldInfo field) =>
         ReadInitializer(field).LastOrDefault(instruction => instruction.Code != OpCodes.Conv_I8)?.Constant ?? 0;
+
+    /// <summary>Returns the statement at an offset, or the next one if that is the offset of a coverage probe.</summary>
+    public CodeRange FindStatement(MethodBase method, int offset)
+    {
+        if (offset < 0 || Array.Find(calls.Read(method), other => other.Offset >= offset) is not { } instruction)
+        {
+            return new CodeRange(method);
+        }
+
+        var (first, last) = GetFlow(method).FindStatement(instruction.Offset);
+        return new CodeRange(method, first, last);
+    }
 
     /// <summary>Returns the indexes of the instructions that can follow one side of a branch before the branch runs again.</summary>
     private static HashSet<int> FindFollowers(IlInstruction[] body, int branch, int side)
@@ -72,6 +87,10 @@ internal sealed class GuardSearch(CallGraph calls)
         return takesPlace && Array.Exists(types, type => type.IsAssignableTo(typeof(Delegate)));
     }
 
+    /// <summary>The work of a lazy value does not run where the value is assigned.</summary>
+    private static bool RunsWhenRead(FieldInfo field) =>
+        FieldGuard.IsDeferred(field.FieldType) && !field.FieldType.IsAssignableTo(typeof(Task));
+
     private IEnumerable<GuardField> FindAt(MethodBase method, int index)
     {
         var body = calls.Read(method);
@@ -80,7 +99,8 @@ internal sealed class GuardSearch(CallGraph calls)
             case { Code.FlowControl: FlowControl.Cond_Branch, Targets: [var target] }:
                 return ListCheckedStates(method, index).SelectMany(state => FindAtBranch(method, state, index, target));
             case { Member: FieldInfo field, StoresField: false } when FindInitialWork(field) != ServerEffect.None:
-                return [new GuardField(field, ServerEffect.None, method, body[index].Offset) { Work = FindInitialWork(field) }];
+                var read = new GuardField(field, ServerEffect.None, method, body[index].Offset);
+                return [read with { Work = FindInitialWork(field), Range = FindInitialRange(field) }];
             case { Callee: { } callee } when TakesFactory(callee):
                 var factory = body.Take(index).LastOrDefault(other => other.DelegateTarget is not null);
                 if (factory is not null && calls.FindEffect(factory) == ServerEffect.None)
@@ -90,7 +110,10 @@ internal sealed class GuardSearch(CallGraph calls)
 
                 // Unlike those of .NET, a method of the user may set the field before it calls the factory.
                 var remainingWork = calls.IsUserCode(callee) ? ServerEffect.MayWrite : ServerEffect.None;
-                return GetInputs(method, index).Select(field => new GuardField(field, remainingWork, method, body[index].Offset));
+                return GetInputs(method, index).Select(field => new GuardField(field, remainingWork, method, body[index].Offset)
+                {
+                    Range = RunsWhenRead(field) ? null : FindStatement(method, body[index].Offset),
+                });
             default:
                 return [];
         }
@@ -134,10 +157,15 @@ internal sealed class GuardSearch(CallGraph calls)
             {
                 // A delegate runs at some later call of the block.
                 var end = work.Exists(instruction => instruction.Callee is null) ? body[block[^1]] : work[^1];
+
+                // Its exception handlers follow no branch. Where the flag is set later, the work counts as running until then.
+                var handlers = rest.TakeWhile(index => !ofJump.Contains(index) && !ofNext.Contains(index));
+                var last = (inBlock.IsSet ? handlers : afterBlock).LastOrDefault(block[^1]);
                 yield return new GuardField(field, inBlock.RemainingWork, method, end.Offset)
                 {
                     Work = work.Max(calls.FindEffect),
                     IsLogin = state.IsLogin,
+                    Range = RunsWhenRead(field) ? null : new CodeRange(method, body[block[0]].Offset, body[last].Offset),
                 };
             }
         }
@@ -199,6 +227,20 @@ internal sealed class GuardSearch(CallGraph calls)
         return isDeferred ? ReadInitializer(field).Select(calls.FindEffect).DefaultIfEmpty().Max() : ServerEffect.None;
     }
 
+    /// <summary>Returns the factory of a lazy value, or the initializer that starts a task.</summary>
+    private CodeRange? FindInitialRange(FieldInfo field)
+    {
+        var initializer = ReadInitializer(field);
+        if (!RunsWhenRead(field))
+        {
+            var type = field.DeclaringType!;
+            return field.IsStatic ? new CodeRange(type.TypeInitializer!, initializer[0].Offset, initializer[^1].Offset) : null;
+        }
+
+        var work = Array.FindAll(initializer, instruction => calls.FindEffect(instruction) != ServerEffect.None);
+        return work is [{ DelegateTarget: { IsVirtual: false } factory }] && calls.IsUserCode(factory) ? new CodeRange(factory) : null;
+    }
+
     /// <summary>Returns the instructions of a constructor that compute the first value of a field.</summary>
     private IlInstruction[] ReadInitializer(FieldInfo field)
     {
@@ -219,14 +261,16 @@ internal sealed class GuardSearch(CallGraph calls)
     private bool StoresUserField(IlInstruction instruction) =>
         instruction is { StoresField: true, Member: FieldInfo field } && calls.IsUserField(field);
 
-    private IReadOnlySet<FieldInfo> GetInputs(MethodBase method, int index)
+    private IReadOnlySet<FieldInfo> GetInputs(MethodBase method, int index) => GetFlow(method).GetInputs(index);
+
+    private FieldFlow GetFlow(MethodBase method)
     {
         if (!_flows.TryGetValue(method, out var flow))
         {
             _flows[method] = flow = new FieldFlow(calls, calls.Read(method));
         }
 
-        return flow.GetInputs(index);
+        return flow;
     }
 
     /// <summary>What a branch depends on: a field, or the <c>Authorization</c> header of the client in it.</summary>

@@ -1,13 +1,9 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
-using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.RunOnce;
 
 /// <summary>Notices when one set-up has completed work that runs only once.</summary>
 /// <param name="findGuards">Reads the code of the set-up. It is called only for a class that uses shared servers.</param>
-[SuppressMessage("Design", "CA1001", Justification = "StopListening disposes the listener when the set-up ends.")]
 internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, GuardedCode>> findGuards)
 {
     private readonly Lazy<IReadOnlyDictionary<OnceGuard, GuardedCode>> _guards = new(findGuards);
@@ -18,11 +14,11 @@ internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, GuardedCode
 
     /// <summary>The guards that are set before their work, and whose code the set-up has left behind.</summary>
     private readonly ConcurrentDictionary<OnceGuard, bool> _passed = [];
-    private ActivityListener? _listener;
-    private volatile bool _hasStopped;
 
     /// <summary>Whether guarded work is complete, so that the next request is no part of it.</summary>
-    public bool HasCompleted => !_hasStopped && FindCompleted(ServerEffect.None).Count > 0;
+    public bool HasCompleted => FindCompleted(ServerEffect.None).Count > 0;
+
+    public bool IsEmpty => _guards.Value.Count == 0;
 
     public bool Contains(OnceGuard guard) => _guards.Value.ContainsKey(guard);
 
@@ -41,7 +37,7 @@ internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, GuardedCode
     /// <summary>Looks at the stack of the set-up's code for the end of work that has set its guard first.</summary>
     public void NoteCaller()
     {
-        foreach (var (guard, _) in _hasStopped ? [] : FindCompleted(ServerEffect.MayWrite))
+        foreach (var (guard, _) in FindCompleted(ServerEffect.MayWrite))
         {
             if (_guards.Value[guard] is { RemainingWork: not ServerEffect.None } code && code.IsBehindCaller())
             {
@@ -58,39 +54,33 @@ internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, GuardedCode
         }
     }
 
-    /// <summary>Listens to the requests that clients trace. A second call does nothing.</summary>
-    /// <param name="onRequest">Called before a request is sent while <see cref="HasCompleted"/> is true.</param>
-    public void Listen(Action<ActivitySource> onRequest)
+    /// <summary>Notes that some code is about to send a request.</summary>
+    public void NoteRequest()
     {
+        foreach (var guard in _guards.Value.Keys)
+        {
+            guard.NoteRequest();
+        }
+
+        NoteCaller();
+    }
+
+    /// <summary>Returns the guards whose work may be running or still to come.</summary>
+    public List<KeyValuePair<OnceGuard, GuardedCode>> ListPending() =>
+        [.. _guards.Value.Where(entry => entry.Key.MayRun || CountNewRuns(entry.Key) > 0)];
+
+    /// <summary>Returns how many runs the field of a guard shows that have not been taken, whether or not they are complete.</summary>
+    public int CountNewRuns(OnceGuard guard)
+    {
+        var runs = guard.CountRuns(countsUnfinished: true);
         lock (_lock)
         {
-            if (_hasStopped || _listener is not null || _guards.Value.Count == 0)
-            {
-                return;
-            }
-
-            _listener = new ActivityListener
-            {
-                ShouldListenTo = static _ => true,
-                Sample = (ref options) =>
-                {
-                    OnActivity(options.Source, onRequest);
-                    return ActivitySamplingResult.None;
-                },
-            };
-            ActivitySource.AddActivityListener(_listener);
+            return runs - _knownRuns.GetValueOrDefault(guard);
         }
     }
 
-    /// <summary>From now on, only <see cref="TakeCompleted"/> finds completed work.</summary>
-    public void StopListening()
-    {
-        lock (_lock)
-        {
-            _hasStopped = true;
-            _listener?.Dispose();
-        }
-    }
+    /// <summary>Returns the guards whose work is known to be complete, without taking them.</summary>
+    public List<OnceGuard> ListCompleted() => FindCompleted(ServerEffect.None).ConvertAll(entry => entry.Guard);
 
     private void Remember(List<(OnceGuard Guard, int Runs)> completed)
     {
@@ -98,25 +88,6 @@ internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, GuardedCode
         {
             completed.ForEach(entry => _knownRuns[entry.Guard] = entry.Runs);
             completed.ForEach(entry => _passed.TryRemove(entry.Guard, out _));
-        }
-    }
-
-    private void OnActivity(ActivitySource source, Action<ActivitySource> onRequest)
-    {
-        if (LibraryWork.IsCurrent)
-        {
-            return;
-        }
-
-        foreach (var guard in _guards.Value.Keys)
-        {
-            guard.NoteRequest();
-        }
-
-        NoteCaller();
-        if (HasCompleted)
-        {
-            onRequest(source);
         }
     }
 

@@ -1,10 +1,9 @@
-using System.Diagnostics;
 using System.Reflection;
 
 namespace Armadillo.Testing.RunOnce;
 
 /// <summary>The code of one class that a guard limits to one run.</summary>
-internal sealed class GuardedCode
+internal sealed class GuardedCode(WorkLocator locator)
 {
     /// <summary>For each method that contains or calls that code, the offset of the last instruction that does.</summary>
     private readonly Dictionary<MethodBase, int> _ends = [];
@@ -12,11 +11,16 @@ internal sealed class GuardedCode
     /// <summary>What the code still does after it has set the guard.</summary>
     public ServerEffect RemainingWork { get; private set; }
 
+    public WorkLocator Locator => locator;
+
     /// <summary>Adds one place at which the guard is checked.</summary>
     /// <param name="place">The place.</param>
     /// <param name="callers">The calls of each method.</param>
     public void Add(GuardField place, ILookup<MethodBase, (MethodBase Caller, int Offset)> callers)
     {
+        var entrances = ListEntrances(place, callers);
+        locator.Add(place.Range, entrances);
+
         // A task shows by itself when the work is done.
         if (place.RemainingWork == ServerEffect.None || FieldGuard.IsDeferred(place.Field.FieldType))
         {
@@ -24,16 +28,9 @@ internal sealed class GuardedCode
         }
 
         RemainingWork = place.RemainingWork > RemainingWork ? place.RemainingWork : RemainingWork;
-        var pending = new Queue<(MethodBase Method, int Offset)>([(place.Method, place.EndOffset)]);
-        while (pending.TryDequeue(out var end))
+        foreach (var entrance in entrances)
         {
-            var compiled = IlReader.FindCompiled(end.Method);
-            if (_ends.TryAdd(compiled, end.Offset))
-            {
-                callers[end.Method].ToList().ForEach(pending.Enqueue);
-            }
-
-            _ends[compiled] = Math.Max(_ends[compiled], end.Offset);
+            _ends[entrance.Method] = Math.Max(_ends.GetValueOrDefault(entrance.Method), entrance.Last);
         }
     }
 
@@ -41,10 +38,28 @@ internal sealed class GuardedCode
     public bool IsBehindCaller()
     {
         var arePast = (
-            from frame in new StackTrace().GetFrames()
+            from frame in CallStack.Read()
             from end in _ends
-            where frame.GetMethod() is { DeclaringType: not null } method && end.Key.HasSameMetadataDefinitionAs(method)
-            select frame.GetILOffset() > end.Value).ToList();
+            where end.Key.HasSameMetadataDefinitionAs(frame.Method)
+            select frame.Offset > end.Value).ToList();
         return arePast.Count > 0 && !arePast.Contains(false);
+    }
+
+    /// <summary>Returns the last guarded call at a place, and each call that leads there.</summary>
+    private static List<CodeRange> ListEntrances(GuardField place, ILookup<MethodBase, (MethodBase Caller, int Offset)> callers)
+    {
+        var entrances = new List<CodeRange>();
+        var visited = new HashSet<MethodBase>();
+        var pending = new Queue<(MethodBase Method, int Offset)>([(place.Method, place.EndOffset)]);
+        while (pending.TryDequeue(out var call))
+        {
+            entrances.Add(new CodeRange(call.Method, call.Offset, call.Offset));
+            if (visited.Add(call.Method))
+            {
+                callers[call.Method].ToList().ForEach(pending.Enqueue);
+            }
+        }
+
+        return entrances;
     }
 }

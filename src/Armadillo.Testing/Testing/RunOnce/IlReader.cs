@@ -1,5 +1,8 @@
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Reflection.Metadata;
+using System.Reflection.Metadata.Ecma335;
+using System.Reflection.PortableExecutable;
 using System.Runtime.CompilerServices;
 
 namespace Armadillo.Testing.RunOnce;
@@ -13,7 +16,7 @@ internal static class IlReader
         typeof(OpCodes).GetFields().Select(field => field.GetValue(null)).OfType<OpCode>().ToDictionary(code => code.Value);
 
     /// <summary>Returns the instructions of a method, or of its state machine if it has one; none when it cannot be loaded.</summary>
-    public static IlInstruction[] Read(MethodBase method) => TryLoad(() => Decode(FindCompiled(method))) ?? [];
+    public static IlInstruction[] Read(MethodBase method) => TryLoad(() => DecodeWithoutProbes(FindCompiled(method))) ?? [];
 
     /// <summary>Returns the method that has the instructions of another, and appears on the stack in its place.</summary>
     public static MethodBase FindCompiled(MethodBase method) => FindStateMachine(method) ?? method;
@@ -46,9 +49,24 @@ internal static class IlReader
 
     private static Type[] GetTypeArguments(MethodBase method) => method.IsGenericMethod ? method.GetGenericArguments() : [];
 
-    private static IlInstruction[] Decode(MethodBase method)
+    private static IlInstruction[] DecodeWithoutProbes(MethodBase method)
     {
-        using var body = new MemoryStream(method.GetMethodBody()?.GetILAsByteArray() ?? []);
+        // Under a profiler, stack frames still have the offsets of the file.
+        var body = Decode(method, method.GetMethodBody()?.GetILAsByteArray() ?? []);
+        return CoverageProbes.AreInMemory(body) ? Decode(method, ReadFromFile(method)) : CoverageProbes.Remove(body);
+    }
+
+    private static byte[] ReadFromFile(MethodBase method)
+    {
+        using var stream = File.OpenRead(method.Module.FullyQualifiedName);
+        using var file = new PEReader(stream);
+        var definition = file.GetMetadataReader().GetMethodDefinition(MetadataTokens.MethodDefinitionHandle(method.MetadataToken));
+        return file.GetMethodBody(definition.RelativeVirtualAddress).GetILBytes() ?? [];
+    }
+
+    private static IlInstruction[] Decode(MethodBase method, byte[] bytes)
+    {
+        using var body = new MemoryStream(bytes);
         using var reader = new BinaryReader(body);
         var indexByOffset = new Dictionary<int, int>();
         var instructions = new List<IlInstruction>();

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.RunOnce;
 
@@ -18,9 +18,12 @@ internal abstract class OnceGuard
     /// <summary>Changes when the state is cleared, after which the code runs again.</summary>
     public int Generation => _generation;
 
+    /// <summary>Whether the guarded code can still run, because it never has or because a cache can get further entries.</summary>
+    public bool MayRun => HookBoundary.Get($"read {Name}", ReadMayRun, fallback: false);
+
     /// <summary>Returns how often the guarded code has run: 0 or 1, or the number of entries in a cache.</summary>
     /// <param name="countsUnfinished">Whether a task counts before it has completed.</param>
-    public abstract int CountRuns(bool countsUnfinished);
+    public int CountRuns(bool countsUnfinished) => HookBoundary.Get($"read {Name}", () => ReadRuns(countsUnfinished), fallback: 0);
 
     /// <summary>Returns true for the first set-up that reports a run.</summary>
     public bool TryClaim(int runs)
@@ -50,6 +53,10 @@ internal abstract class OnceGuard
     public virtual void NoteRequest()
     {
     }
+
+    protected abstract int ReadRuns(bool countsUnfinished);
+
+    protected abstract bool ReadMayRun();
 }
 
 /// <summary>A static initializer. Most only build objects, so it counts only when it has been seen to send a request.</summary>
@@ -59,8 +66,6 @@ internal sealed class InitializerGuard(Type type) : OnceGuard
 
     public override string Name => $"the static initializer of {type.Name}";
 
-    public override int CountRuns(bool countsUnfinished) => _hasSentRequest && StaticFields.IsInitialized(type) ? 1 : 0;
-
     public override void NoteRequest()
     {
         if (!_hasSentRequest && !StaticFields.IsInitialized(type) && IsInitializerCalling())
@@ -69,6 +74,9 @@ internal sealed class InitializerGuard(Type type) : OnceGuard
         }
     }
 
-    private bool IsInitializerCalling() =>
-        new StackTrace().GetFrames().Any(frame => frame.GetMethod()?.HasSameMetadataDefinitionAs(type.TypeInitializer!) is true);
+    protected override int ReadRuns(bool countsUnfinished) => _hasSentRequest && StaticFields.IsInitialized(type) ? 1 : 0;
+
+    protected override bool ReadMayRun() => !StaticFields.IsInitialized(type);
+
+    private bool IsInitializerCalling() => CallStack.Read().Any(frame => type.TypeInitializer!.HasSameMetadataDefinitionAs(frame.Method));
 }

@@ -28,6 +28,12 @@ internal static class ServerEffects
         "AutoFixture", "AutoMapper", "Bogus", "FluentAssertions", "Moq", "Newtonsoft.Json", "NLog", "NSubstitute", "Serilog",
     ];
 
+    private static readonly string[] _offlineAssemblies =
+    [
+        "System.Collections", "System.Linq", "System.Memory", "System.Numerics", "System.Runtime", "System.Security", "System.Text",
+        "System.Threading",
+    ];
+
     public static ServerEffect Of(MethodBase method)
     {
         if (method is not MethodInfo { DeclaringType: { } type })
@@ -49,8 +55,22 @@ internal static class ServerEffects
 
         var runsUnknownCode = type.IsAssignableTo(typeof(Delegate)) || type == typeof(MethodBase) || type == typeof(Process);
         var writesFile = type == typeof(File) || type.IsAssignableTo(typeof(Stream));
-        var mayWrite = runsUnknownCode || writesFile || IsIn(type, _writingNamespaces) || !IsIn(type, _localNamespaces);
+        var isUnknown = !IsIn(type, _localNamespaces) && !HasNoWayToServer(method);
+        var mayWrite = runsUnknownCode || writesFile || IsIn(type, _writingNamespaces) || isUnknown;
         return mayWrite ? ServerEffect.MayWrite : ServerEffect.None;
+    }
+
+    /// <summary>
+    /// Returns whether a function gets only plain values, and its package references nothing with which to reach a server. Between two
+    /// writes of a client that is not traced, nothing else shows that a password hash has written nothing.
+    /// </summary>
+    private static bool HasNoWayToServer(MethodBase method)
+    {
+        var getsOnlyValues = method.GetParameters().Select(parameter => parameter.ParameterType)
+            .All(type => type.IsPrimitive || type.IsEnum || type == typeof(string));
+        return method is { IsStatic: true, IsGenericMethod: false }
+            && getsOnlyValues
+            && method.Module.Assembly.GetReferencedAssemblies().All(reference => IsIn(reference.Name, _offlineAssemblies));
     }
 
     /// <summary>Returns whether a method configures a serializer, or belongs to a builder of options or of a data source.</summary>
@@ -94,6 +114,8 @@ internal static class ServerEffects
         };
     }
 
-    private static bool IsIn(Type type, string[] namespaces) =>
-        Array.Exists(namespaces, name => $"{type.Namespace}.".StartsWith($"{name}.", StringComparison.Ordinal));
+    private static bool IsIn(Type type, string[] namespaces) => IsIn(type.Namespace, namespaces);
+
+    private static bool IsIn(string? name, string[] parents) =>
+        Array.Exists(parents, parent => $"{name}.".StartsWith($"{parent}.", StringComparison.Ordinal));
 }

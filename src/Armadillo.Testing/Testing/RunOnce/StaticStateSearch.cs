@@ -1,4 +1,5 @@
 using System.Reflection;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.RunOnce;
 
@@ -18,7 +19,7 @@ internal sealed class StaticStateSearch
     {
         lock (_lock)
         {
-            return IlReader.TryLoad(() => FindGuards(_calls.FindReachable(types))) ?? [];
+            return TryRead(() => FindGuards(_calls.FindReachable(types))) ?? [];
         }
     }
 
@@ -27,13 +28,17 @@ internal sealed class StaticStateSearch
     {
         lock (_lock)
         {
-            return IlReader.TryLoad(() =>
+            return TryRead(() =>
             {
                 var members = ListMembers(_calls.FindReachable(types));
                 return members.Exists(member => member is MethodInfo && IsLock(member.DeclaringType)) ? ListStaticFields(members) : null;
             });
         }
     }
+
+    private static T? TryRead<T>(Func<T> read)
+        where T : class? =>
+        HookBoundary.Get("find the static flags and locks of a class set-up", () => IlReader.TryLoad(read), fallback: null);
 
     /// <summary>Packages have locks too, such as <c>AsyncLock</c>. Taking another type for one only delays the first set-ups.</summary>
     private static bool IsLock(Type? type) => type == typeof(Monitor) || type == typeof(WaitHandle)
@@ -60,7 +65,7 @@ internal sealed class StaticStateSearch
                 _guards.TryAdd(location, new FieldGuard(location.Root, location.Path, initialValue) { IsLogin = location.IsLogin });
                 var guard = _guards[location];
                 guard.MayWrite |= place.Work == ServerEffect.MayWrite;
-                found.TryAdd(guard, new GuardedCode());
+                found.TryAdd(guard, CreateCode());
                 found[guard].Add(place, callers);
             }
         }
@@ -71,12 +76,15 @@ internal sealed class StaticStateSearch
                 .Any(instruction => instruction.Callee is not null && _calls.FindEffect(instruction) != ServerEffect.None))
             {
                 _initializers.TryAdd(type, new InitializerGuard(type) { MayWrite = true });
-                found[_initializers[type]] = new GuardedCode();
+                var code = found[_initializers[type]] = CreateCode();
+                code.Locator.Add(new CodeRange(initializer), entrances: []);
             }
         }
 
         return found;
     }
+
+    private GuardedCode CreateCode() => new(new WorkLocator(_calls, _search, _lock));
 
     /// <summary>Returns the ways from a static field to a guard: itself, a singleton, or an object that a singleton holds.</summary>
     private IEnumerable<GuardLocation> Locate(GuardField place, List<FieldInfo> fields, List<MethodBase> methods)

@@ -33,6 +33,15 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
 
     public bool IsWatching => _watch is not null;
 
+    /// <summary>What the servers say about when the set-up has written.</summary>
+    public WriteTally Writes { get; } = new();
+
+    /// <summary>Whether the guards of the set-up matter. Where classes share their data, they decide whether a teardown counts.</summary>
+    public bool UsesGuards => !testBed.SharesData && Mode != ClassSetUpMode.PerClass;
+
+    /// <summary>Whether the set-up has guarded work that is kept apart from the rest.</summary>
+    public bool SeparatesGuardedWork => UsesGuards && Mode == ClassSetUpMode.Automatic && !owner.Guards.IsEmpty;
+
     /// <summary>Null unless the code of the set-up is running with the servers to itself.</summary>
     public StallWatch? StallWatch { get; set; }
 
@@ -93,6 +102,8 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
 
         _watch = keepsChanges ? await ChangeWatch.BeginAsync(baseline, CancellationToken.None).ConfigureAwait(false) : null;
         data.Store.NoteChange();
+        var countsWrites = owner.Phase == SetUpPhase.SettingUp && SeparatesGuardedWork;
+        await Writes.BeginAsync(countsWrites ? baseline.Captured : [], testBed.CleanupTimeout).ConfigureAwait(false);
         if (keepsChanges && baseline.Servers.OfType<CallbackBaseline>().FirstOrDefault() is { } server)
         {
             Doubt ??= SetUpAdvice.ResetByCallback(owner, server.Instance);
@@ -122,7 +133,9 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
 
         var before = watch.Baseline;
         await WaitForApplicationsAsync(before).ConfigureAwait(false);
+        await Writes.ReadAsync().ConfigureAwait(false);
         var changes = await watch.FindChangesAsync(CancellationToken.None).ConfigureAwait(false);
+        Writes.AddUncounted(changes);
         if (changes.Count == 0)
         {
             data.Store.Activate(before);

@@ -32,6 +32,8 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         }
     }
 
+    public OnceOnlyWork OnceOnly => LazyInitializer.EnsureInitialized(ref field, () => new OnceOnlyWork(owner, () => _leases.Values));
+
     public bool HasLeases => !_leases.IsEmpty;
 
     public bool IsHoldingAny => !_holds.IsEmpty;
@@ -59,12 +61,25 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     public async Task OpenAsync(IEnumerable<TestBed> testBeds, bool isBeforeCode = false)
     {
         using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
-        var hadServers = HasLeases;
         await OpenInOrderAsync([.. testBeds]).ConfigureAwait(false);
-        if (!hadServers && HasLeases)
+        OnceOnly.OnOpened(isBeforeCode);
+    }
+
+    /// <summary>Notes which writes precede guarded work. It never waits, because a save may be waiting for the caller.</summary>
+    public async Task CountWritesBeforeAsync(Sighting sighting)
+    {
+        if (!await _turn.WaitAsync(0).ConfigureAwait(false))
         {
-            // Code that is running may have set a flag for work that is still to come.
-            owner.Guards.SkipCompleted(isBeforeCode ? ServerEffect.MayWrite : ServerEffect.None);
+            return;
+        }
+
+        try
+        {
+            await OnceOnly.CountWritesBeforeAsync(sighting).ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
         }
     }
 
@@ -79,20 +94,23 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
 
         try
         {
-            if (_isApplicationStarting || !owner.Guards.HasCompleted)
+            if (_isApplicationStarting || !OnceOnly.HasCompleted)
             {
                 return;
             }
 
             if ((await Task.WhenAll(OpenLeases.Select(lease => lease.CanSaveNowAsync())).ConfigureAwait(false)).Contains(false))
             {
-                // The work then lasts until the end of the set-up.
-                owner.Guards.StopListening();
+                if (!await OnceOnly.TryDismissAsync().ConfigureAwait(false))
+                {
+                    OnceOnly.StopListening();
+                }
+
                 return;
             }
 
             await SaveAndGoOnAsync(application: null).ConfigureAwait(false);
-            ShareOnceOnlyWork(ServerEffect.None);
+            OnceOnly.Share(ServerEffect.None);
         }
         finally
         {
@@ -130,7 +148,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         {
             _isApplicationStarting = true;
             await SaveAndGoOnAsync(application: null).ConfigureAwait(false);
-            ShareOnceOnlyWork(ServerEffect.None);
+            OnceOnly.Share(ServerEffect.None);
         }
     }
 
@@ -139,21 +157,22 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         _isApplicationStarting = false;
         await SaveAndGoOnAsync(application).ConfigureAwait(false);
-        ShareOnceOnlyWork(ServerEffect.StartsApplication);
+        OnceOnly.Share(ServerEffect.StartsApplication);
+        OnceOnly.OnApplicationStarted();
     }
 
     /// <summary>Saves what the set-up has written. Never throws; its tests fail instead.</summary>
     /// <param name="search">Finds the applications that other classes share.</param>
     public async Task EndSetUpAsync(HostSearch search)
     {
-        owner.Guards.StopListening();
+        OnceOnly.StopListening();
         using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (owner.Phase == SetUpPhase.SettingUp)
         {
             await Task.WhenAll(owner.TopologiesWithFailurePoints.Select(topology => topology.Parts.HeldFailurePoints.EndSetUpAsync(owner)))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await SaveAllAsync().ConfigureAwait(false);
-            ShareOnceOnlyWork(ServerEffect.MayWrite);
+            OnceOnly.Share(ServerEffect.MayWrite);
             owner.Phase = SetUpPhase.Testing;
         }
 
@@ -177,7 +196,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
 
         owner.Phase = SetUpPhase.Ended;
         owner.Code?.RemoveUser();
-        owner.Guards.StopListening();
+        OnceOnly.StopListening();
         owner.Guards.ForgetCleared();
         _holds.StopKeeping();
         await Task.WhenAll(owner.TopologiesWithFailurePoints.Select(topology => topology.Parts.HeldFailurePoints.EndAsync(owner)))
@@ -207,15 +226,6 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         {
             lease.StallWatch = null;
             await watch.DisposeAsync().ConfigureAwait(false);
-        }
-    }
-
-    private void ShareOnceOnlyWork(ServerEffect finishedWork)
-    {
-        var guards = HasLeases ? owner.Guards.TakeCompleted(finishedWork) : [];
-        foreach (var lease in _leases.Values)
-        {
-            lease.Share(guards);
         }
     }
 

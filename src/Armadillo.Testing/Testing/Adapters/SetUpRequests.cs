@@ -1,0 +1,76 @@
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.RunOnce;
+using Armadillo.Testing.TestLifetime.SetUps;
+
+namespace Armadillo.Testing.Adapters;
+
+/// <summary>Holds the code of a set-up at its requests, to find out what its once-only work has written, and to save that.</summary>
+internal sealed class SetUpRequests(SetUpScope scope) : ITracedRequestObserver
+{
+    private int _runningCount;
+
+    public bool FollowsCaller => SetUpScope.Current == scope;
+
+    private SetUpServers Servers => scope.SetUp.Servers;
+
+    private OnceOnlyWork Work => Servers.OnceOnly;
+
+    /// <summary>Begins to listen if the set-up has once-only work to do. A second call does nothing.</summary>
+    public void Listen() => HookBoundary.Run(TracedRequests.Purpose, () => Work.Listen(this));
+
+    /// <summary>The test server of ASP.NET Core handles a request without the execution context of the set-up that has sent it.</summary>
+    public void OnOperation(string sourceName)
+    {
+        scope.SetUp.Guards.NoteRequest();
+        var isOwnCode = FollowsCaller;
+        if (isOwnCode || sourceName == "Microsoft.AspNetCore")
+        {
+            SaveCompletedAsync(canWait: isOwnCode).GetAwaiter().GetResult();
+        }
+    }
+
+    public Action? OnStarted(bool isRequest)
+    {
+        var sighting = Locate(new Lazy<List<RunningMethod>>(CallStack.ReadCallers));
+        CountWritesAsync(sighting with { Uninvolved = [] }).GetAwaiter().GetResult();
+        if (!isRequest || sighting.Uninvolved.Count == 0)
+        {
+            return null;
+        }
+
+        Interlocked.Increment(ref _runningCount);
+        return () =>
+        {
+            // Of many parallel requests, only the last one blocks its thread.
+            if (Interlocked.Decrement(ref _runningCount) == 0)
+            {
+                CountWritesAsync(sighting with { Starting = [] }).GetAwaiter().GetResult();
+            }
+        };
+    }
+
+    /// <summary>Notes that the calling code asks for an address, which is all that shows of a client that is not traced.</summary>
+    public Task OnAddressReadAsync() => HookBoundary.RunAsync(TracedRequests.Purpose, async () =>
+    {
+        if (Work.IsListening)
+        {
+            scope.SetUp.Guards.NoteCaller();
+            var callers = CallStack.ReadCallers();
+            await SaveCompletedAsync(canWait: true).ConfigureAwait(false);
+            await CountWritesAsync(Locate(new Lazy<List<RunningMethod>>(callers))).ConfigureAwait(false);
+        }
+    });
+
+    /// <inheritdoc cref="SetUpServers.SaveOnceOnlyWorkAsync"/>
+    public Task SaveCompletedAsync(bool canWait) => Work.HasCompleted
+        ? SetUpScope.RunOutsideAsync(() => Servers.SaveOnceOnlyWorkAsync(canWait))
+        : Task.CompletedTask;
+
+    private Sighting Locate(Lazy<List<RunningMethod>> callers) =>
+        Work.Starts.Locate(callers, mayRunBesideSetUp: ApplicationThreads.Current is not null);
+
+    private Task CountWritesAsync(Sighting sighting) => sighting is { Starting: [], Uninvolved: [] }
+        ? Task.CompletedTask
+        : SetUpScope.RunOutsideAsync(() => Servers.CountWritesBeforeAsync(sighting));
+}

@@ -1,0 +1,169 @@
+using System.Collections.Concurrent;
+using static Armadillo.Testing.Applications.Tests.GuardedWrites.SetUpClients;
+
+namespace Armadillo.Testing.Applications.Tests.GuardedWrites;
+
+/// <summary>Set-ups that add milk only once, in a way that is hard to see, and then a row for their own class.</summary>
+internal static class Seeds
+{
+    /// <summary>A write before the guarded work, so that a change of the server proves nothing.</summary>
+    private const string Touch = "UPDATE orders SET product = product";
+
+    public static class UntracedWrite
+    {
+        private static bool _isDone;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            shop.Run(Touch);
+            if (!_isDone)
+            {
+                shop.RunUntraced(Insert("milk"));
+                _isDone = true;
+            }
+
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+    }
+
+    public static class UntracedWriteThenLookup
+    {
+        private static bool _isDone;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            shop.Run(Touch);
+            if (!_isDone)
+            {
+                shop.RunUntraced(Insert("milk"));
+                shop.Run(Select);
+                _isDone = true;
+            }
+
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+    }
+
+    public static class UntracedWriteInArgument
+    {
+        private static string? _id;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            shop.Run(Touch);
+            _id ??= shop.Run(Select + shop.RunUntraced(Insert("milk")));
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+    }
+
+    public static class WriteAfterYieldThenLookup
+    {
+        private static bool _isDone;
+
+        public static async Task RunAsync(SetUpClients shop, string own)
+        {
+            shop.Run(Touch);
+            if (!_isDone)
+            {
+                await shop.RunAfterYieldAsync(Insert("milk"));
+                await shop.RunAsync(Select);
+                _isDone = true;
+            }
+
+            shop.Run(Insert(own));
+        }
+    }
+
+    public static class WriteOnAnotherThread
+    {
+        private static bool _isDone;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            shop.Run(Touch);
+            if (!_isDone)
+            {
+                var thread = new Thread(() => shop.Run(Insert("milk")));
+                thread.Start();
+                thread.Join();
+                _isDone = true;
+            }
+
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+    }
+
+    public static class WriteInOpenTransaction
+    {
+        private static bool _isDone;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            using var connection = shop.Open();
+            Run(connection, $"BEGIN; {Touch}");
+            if (!_isDone)
+            {
+                Run(connection, Insert("milk"));
+            }
+
+            Run(connection, "COMMIT");
+            _isDone = true;
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+    }
+
+    public static class LateFlag
+    {
+        private static bool _isDone;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            shop.Run(Touch);
+            if (!_isDone)
+            {
+                shop.RunUntraced(Insert("milk"));
+            }
+
+            shop.Run(Select);
+            _isDone = true;
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+    }
+
+    public static class OneWritingEntry
+    {
+        private static readonly ConcurrentDictionary<string, string> _tokens = [];
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            _tokens.GetOrAdd("admin", _ => shop.RunUntraced(Insert("milk")));
+            shop.Run(Insert(own));
+            _tokens.GetOrAdd(own, _ => shop.Run(Select));
+            return Task.CompletedTask;
+        }
+    }
+
+    public static class RegistrationAtTestServer
+    {
+        private static bool _isDone;
+
+        public static async Task RunAsync(SetUpClients shop, string own)
+        {
+            await shop.PostAsync(Touch);
+            if (!_isDone)
+            {
+                await shop.PostAsync(Insert("milk"));
+                await shop.PostAsync(Select);
+                _isDone = true;
+            }
+
+            await shop.PostAsync(Insert(own));
+        }
+    }
+}

@@ -100,6 +100,20 @@ public sealed class RedisResetTests(ITestOutputHelper output)
         Assert.Contains("db5:keys=1,", await RunAsync(server, "INFO keyspace"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_test_sees_no_subscription_of_the_reset()
+    {
+        await using var tests = new TestSeries<Large>(() => new Large());
+        var server = tests.Fixture.GetServer<RedisServer>();
+
+        await tests.RunAsync(async () =>
+        {
+            Assert.Equal("", await RunAsync(server, "PUBSUB CHANNELS"));
+            Assert.Equal("", await RunAsync(server, "CLIENT LIST TYPE pubsub"));
+            Assert.DoesNotMatch(@"\npubsub\w+:[1-9]", await RunAsync(server, "INFO"));
+        });
+    }
+
     [Theory]
     [InlineData("CONFIG SET requirepass other", "slow reset of redis: the fast reset failed: Redis: NOAUTH")]
     [InlineData("ACL SETUSER default -@all", "slow reset of redis: the fast reset failed: Redis: NOPERM")]

@@ -1,6 +1,7 @@
 namespace Armadillo.Testing.Redis.Protocol;
 
 /// <summary>Learns which keys are written, from the messages with which the server invalidates the caches of clients.</summary>
+/// <remarks>In RESP 3, they need no subscription, which a test would find among the channels.</remarks>
 internal sealed class KeyChanges(RedisConnection connection) : IDisposable
 {
     /// <summary>Returns null when the server refuses.</summary>
@@ -10,7 +11,7 @@ internal sealed class KeyChanges(RedisConnection connection) : IDisposable
         try
         {
             var id = (await connection.ExecuteAsync(new Command("CLIENT", "ID"), cancellationToken).ConfigureAwait(false)).Number;
-            await connection.ExecuteAsync(new Command("SUBSCRIBE", "__redis__:invalidate"), cancellationToken).ConfigureAwait(false);
+            await connection.ExecuteAsync(new Command("HELLO", 3), cancellationToken).ConfigureAwait(false);
             return new KeyChanges(connection) { ClientId = id };
         }
         catch (InvalidOperationException)
@@ -42,7 +43,7 @@ internal sealed class KeyChanges(RedisConnection connection) : IDisposable
         // The response to PING follows the messages that were sent before it.
         var keys = new List<byte[]>();
         var reply = await connection.ExecuteAsync(new Command("PING"), cancellationToken).ConfigureAwait(false);
-        while (reply.Items is [{ Text: "message" }, _, var names])
+        while (reply.Items is [{ Text: "invalidate" }, var names])
         {
             HasSeenFlush |= names.Items is null;
             keys.AddRange(names.Items?.Select(name => name.Bytes!) ?? []);

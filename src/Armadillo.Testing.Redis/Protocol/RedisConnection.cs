@@ -79,12 +79,17 @@ internal sealed class RedisConnection : IDisposable
         return replies;
     }
 
-    /// <summary>Reads the next reply, or a message of a channel.</summary>
+    /// <summary>Reads the next reply, or a pushed message. Of RESP 3, it knows what HELLO and tracking need.</summary>
     public async Task<Reply> ReadReplyAsync(CancellationToken cancellationToken)
     {
         var line = await ReadLineAsync(cancellationToken).ConfigureAwait(false);
         var (type, rest) = ((char)line[0], line[1..]);
-        if (type is not ('$' or '*'))
+        if (type == '_')
+        {
+            return new Reply();
+        }
+
+        if (type is not ('$' or '*' or '>' or '%'))
         {
             return type == '-' ? new Reply(Error: Encoding.UTF8.GetString(rest)) : new Reply(rest);
         }
@@ -95,9 +100,11 @@ internal sealed class RedisConnection : IDisposable
             return new Reply();
         }
 
-        if (type == '*')
+        if (type != '$')
         {
-            return new Reply(Items: await ReadRepliesAsync(length, cancellationToken).ConfigureAwait(false));
+            // A map has a key and a value for each entry.
+            var count = type == '%' ? 2 * length : length;
+            return new Reply(Items: await ReadRepliesAsync(count, cancellationToken).ConfigureAwait(false));
         }
 
         var bytes = new byte[length];

@@ -73,17 +73,31 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         await AssertUndoesRowsAsync(tests, seed: 1);
         await AssertUndoesLateTransactionsAsync(tests);
 
-        // The slow path would end the application's connection.
-        Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync(MassInsert)));
+        // No connection is open, but a client that connects for each poll may come at any time.
         await tests.Fixture.Application.CloseAsync();
+        Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync(MassInsert)));
+        Assert.Matches("order of the rows in app.keyless on db has changed.*Tests:RestoreRowOrder", await FailAsync());
 
-        // The same holds for one that a test opens and keeps.
-        await tests.RunAsync(() => tests.Fixture.Application.OpenAsync());
-        Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync(MassInsert)));
-        await tests.Fixture.Application.CloseAsync();
-        var output = await tests.RunAsync(() => tests.Fixture.RunAsync(MassInsert));
-        Assert.Contains("the test changed so many rows of table app.keyless", output, StringComparison.Ordinal);
+        Assert.Contains("slow reset", await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE codes")), StringComparison.Ordinal);
         Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync("DELETE FROM items WHERE id = 7")));
+        Assert.DoesNotContain("RestoreRowOrder", await FailAsync(), StringComparison.Ordinal);
+
+        Task<string> FailAsync() => tests.RunFailingAsync(static () => throw new InvalidOperationException("on purpose"));
+    }
+
+    [Fact]
+    public async Task The_setting_keeps_the_order_of_a_large_table_without_a_key()
+    {
+        const string Order = "SELECT md5(group_concat(n)) FROM keyless";
+        const string Delete = "DELETE FROM keyless WHERE n = 7 LIMIT 1";
+        await using var tests = new TestSeries<Seeded>(() => new Seeded(new MariaDbSpec()) { RestoresRowOrder = true });
+        var seeded = await tests.Fixture.RunAsync(Order);
+
+        foreach (var change in new[] { Delete, $"{Delete}; INSERT INTO keyless VALUES (7, NULL)" })
+        {
+            Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync(change)));
+            Assert.Equal(seeded, await tests.Fixture.RunAsync(Order));
+        }
     }
 
     [Fact]
@@ -184,12 +198,17 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         /// <summary>Stands for the connection of an application. It ends with the server.</summary>
         public MySqlConnection Application { get; private set; } = null!;
 
+        public bool RestoresRowOrder { get; init; }
+
         public string Address => this["db"].Access["connectionString"];
 
         public Task<string?> RunAsync(string sql) => MariaDbQuery.RunAsync(Address, sql);
 
-        protected override void ConfigureServices(IServiceCollection services) =>
-            services.Configure<TestOptions>(options => options.VerifyReset = true);
+        protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(options =>
+        {
+            options.VerifyReset = true;
+            options.RestoreRowOrder = RestoresRowOrder;
+        });
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken)
         {

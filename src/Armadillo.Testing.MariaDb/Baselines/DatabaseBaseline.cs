@@ -41,7 +41,7 @@ internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
             }
 
             HashSet<TableName> restored = [];
-            reason = await Databases.RestoreRowsAsync(session, Retry, restored, slowPath: null, cancellationToken).ConfigureAwait(false);
+            reason = await Databases.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
             if (restored.Count == 0)
             {
                 break;
@@ -62,7 +62,7 @@ internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
         var drop = $"SET lock_wait_timeout = 10; DROP DATABASE IF EXISTS {SqlText.Quote(Server.Database)}";
         await session.ExecuteAsync(drop, cancellationToken).ConfigureAwait(false);
         await Dump.RestoreAsync(cancellationToken).ConfigureAwait(false);
-        ForgetKeptTables();
+        OnRestored();
         await Proof.MarkAgainAsync(session, cancellationToken).ConfigureAwait(false);
         await session.ExecuteAsync($"{string.Concat(positions)}DO 0", cancellationToken).ConfigureAwait(false);
         if (await TryResetAsync(cancellationToken).ConfigureAwait(false) is { } reason)

@@ -22,13 +22,7 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
     private static readonly TimeSpan _gracePeriod = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The server lists a closed connection until its thread has noticed that.</summary>
-    private static readonly TimeSpan _closeTimeout = TimeSpan.FromSeconds(2);
-
     private HashSet<string> _baseline = [];
-
-    /// <summary>Later connections that are known to stay open, and need not be waited for.</summary>
-    private HashSet<string> _held = [];
 
     /// <summary>
     /// Returns whether another connection may have an open transaction. An existing server does not say, but there the reset has waited
@@ -44,28 +38,6 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
     {
         await MySqlConnection.ClearAllPoolsAsync(cancellationToken).ConfigureAwait(false);
         _baseline = await ListConnectionsAsync(session, cancellationToken).ConfigureAwait(false);
-        _held = [];
-    }
-
-    /// <summary>Returns whether a connection stays open from one test to the next, other than in a pool.</summary>
-    public async Task<bool> HasHeldConnectionAsync(SqlSession session, CancellationToken cancellationToken)
-    {
-        var open = await ListClientsAsync(session, cancellationToken).ConfigureAwait(false);
-        if (open.Count == 0 || open.Overlaps(_baseline) || open.Overlaps(_held))
-        {
-            return open.Count > 0;
-        }
-
-        await MySqlConnection.ClearAllPoolsAsync(cancellationToken).ConfigureAwait(false);
-        var start = time.GetTimestamp();
-        while (open.Count > 0 && time.GetElapsedTime(start) < _closeTimeout)
-        {
-            await Task.Delay(_interval, time, cancellationToken).ConfigureAwait(false);
-            open = await ListClientsAsync(session, cancellationToken).ConfigureAwait(false);
-        }
-
-        _held = open;
-        return open.Count > 0;
     }
 
     /// <summary>Ends the connections of tests that keep a lock.</summary>
@@ -129,13 +101,6 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
     [
         .. (await session.QueryAsync("SELECT id FROM information_schema.processlist", cancellationToken).ConfigureAwait(false))
             .Select(row => row[0]),
-    ];
-
-    private static async Task<HashSet<string>> ListClientsAsync(SqlSession session, CancellationToken cancellationToken) =>
-    [
-        .. (await session.QueryAsync(
-            "SELECT id FROM information_schema.processlist WHERE id <> connection_id() AND host LIKE '%:%'", cancellationToken)
-            .ConfigureAwait(false)).Select(row => row[0]),
     ];
 
     private async Task<HashSet<(string Connection, bool? IsTest)>> FindAsync(SqlSession session, CancellationToken cancellationToken) =>

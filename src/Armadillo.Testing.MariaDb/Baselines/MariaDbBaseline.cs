@@ -66,7 +66,7 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
                 .ConfigureAwait(false);
         var names = candidates.ConvertAll(saved => saved.Table.Name);
         var reason = await Retry.RunAsync(
-            () => Databases.Rows.RestoreAsync(session, candidates, restored, SlowPath, cancellationToken), cancellationToken)
+            () => Databases.Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         if (reason is null)
         {

@@ -20,7 +20,7 @@ internal sealed class MySqlBaseline(SqlBaselines all) : WholeServerBaseline(all)
         for (var pass = 0; reason is null && pass < MaxPasses; pass++)
         {
             HashSet<TableName> restored = [];
-            reason = await Databases.RestoreRowsAsync(session, Retry, restored, SlowPath, cancellationToken).ConfigureAwait(false);
+            reason = await Databases.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
             if (restored.Count == 0)
             {
                 break;

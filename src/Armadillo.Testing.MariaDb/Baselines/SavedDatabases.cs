@@ -7,9 +7,10 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 /// <summary>The databases that a session covers, as they are at the baseline.</summary>
 internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, Definitions Definitions)
 {
-    public static async Task<SavedDatabases> CaptureAsync(SqlSession session, ServerContext server, CancellationToken cancellationToken)
+    public static async Task<SavedDatabases> CaptureAsync(
+        SqlSession session, ServerContext server, bool restoresRowOrder, CancellationToken cancellationToken)
     {
-        var rows = await SavedRows.CaptureAsync(session, server, earlier: null, cancellationToken).ConfigureAwait(false);
+        var rows = await SavedRows.CaptureAsync(session, server, earlier: null, restoresRowOrder, cancellationToken).ConfigureAwait(false);
         return new SavedDatabases(
             rows,
             await AutoIncrements.CaptureAsync(session, rows.Tables.Select(saved => saved.Table), cancellationToken).ConfigureAwait(false),
@@ -20,18 +21,18 @@ internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, D
     public async Task<SavedDatabases> AddNewTablesAsync(
         SqlSession session, ServerContext server, Definitions definitions, CancellationToken cancellationToken)
     {
-        var rows = await SavedRows.CaptureAsync(session, server, Rows, cancellationToken).ConfigureAwait(false);
+        var rows = await SavedRows.CaptureAsync(session, server, Rows, restoresRowOrder: false, cancellationToken).ConfigureAwait(false);
         return new SavedDatabases(rows, Counters.Add(rows.Tables.Select(saved => saved.Table)), definitions);
     }
 
     /// <summary>Compares all tables, puts back rows and counters, and adds the changed tables to <paramref name="restored"/>.</summary>
     /// <returns>Why that is impossible; <see langword="null"/> when it is done.</returns>
     public async Task<string?> RestoreRowsAsync(
-        SqlSession session, LockRetry retry, HashSet<TableName> restored, SlowPathCost? slowPath, CancellationToken cancellationToken)
+        SqlSession session, LockRetry retry, HashSet<TableName> restored, CancellationToken cancellationToken)
     {
         List<SavedTable> candidates = [.. Rows.Tables];
         var reason = await retry.RunAsync(
-            () => Rows.RestoreAsync(session, candidates, restored, slowPath, cancellationToken), cancellationToken).ConfigureAwait(false);
+            () => Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken).ConfigureAwait(false);
         if (reason is null)
         {
             await Counters.RestoreAsync(session, Rows.Tables.Select(saved => saved.Table.Name), retry, cancellationToken)

@@ -118,7 +118,8 @@ internal sealed record SavedRange(string Condition, List<Row> Rows, string Query
             }
         }
 
-        return new RangeChange(Condition, surplus, missing);
+        var written = hashes.Where(remaining.ContainsKey).Concat(missing.Select(row => row.Hash));
+        return new RangeChange(Condition, surplus, missing, written.SequenceEqual(Rows.Select(row => row.Hash)));
     }
 }
 
@@ -126,4 +127,5 @@ internal sealed record SavedRange(string Condition, List<Row> Rows, string Query
 /// <param name="Condition">Selects its rows.</param>
 /// <param name="Surplus">The hashes of the rows to delete.</param>
 /// <param name="Missing">The rows to insert.</param>
-internal sealed record RangeChange(string Condition, List<string> Surplus, List<Row> Missing);
+/// <param name="KeepsWrittenOrder">Whether the remaining rows, followed by the inserted ones, have the order of the baseline.</param>
+internal sealed record RangeChange(string Condition, List<string> Surplus, List<Row> Missing, bool KeepsWrittenOrder);

@@ -25,9 +25,10 @@ internal sealed class SavedRows(
     /// <param name="session">A connection of the kit.</param>
     /// <param name="server">Says which tables are excluded.</param>
     /// <param name="earlier">When new tables are kept, the rows that were saved before. The new tables are saved as empty.</param>
+    /// <param name="restoresRowOrder">Whether large tables without a key are written again as a whole.</param>
     /// <param name="cancellationToken">Cancels the capture.</param>
     public static async Task<SavedRows> CaptureAsync(
-        SqlSession session, ServerContext server, SavedRows? earlier, CancellationToken cancellationToken)
+        SqlSession session, ServerContext server, SavedRows? earlier, bool restoresRowOrder, CancellationToken cancellationToken)
     {
         var catalog = await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false);
         var excludedNames = await FindExcludedAsync(session, server, catalog, cancellationToken).ConfigureAwait(false);
@@ -46,7 +47,8 @@ internal sealed class SavedRows(
         {
             if (earlier is null)
             {
-                tables[table.Name] = await SavedTable.CaptureAsync(session, table, cancellationToken).ConfigureAwait(false);
+                tables[table.Name] = await SavedTable.CaptureAsync(session, table, restoresRowOrder, cancellationToken)
+                    .ConfigureAwait(false);
             }
             else
             {
@@ -91,23 +93,15 @@ internal sealed class SavedRows(
     /// <param name="session">The connection of the reset.</param>
     /// <param name="candidates">The tables to compare.</param>
     /// <param name="changed">Gets those that differ.</param>
-    /// <param name="slowPath">Says when the slow path is faster; null when it must not be chosen for that reason.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why that is impossible; <see langword="null"/> when it is done.</returns>
     public async Task<string?> RestoreAsync(
-        SqlSession session, List<SavedTable> candidates, HashSet<TableName> changed, SlowPathCost? slowPath,
-        CancellationToken cancellationToken)
+        SqlSession session, List<SavedTable> candidates, HashSet<TableName> changed, CancellationToken cancellationToken)
     {
         var changes = await CompareAsync(session, candidates, areLocked: false, cancellationToken).ConfigureAwait(false);
         if (FindObstacle(changes) is { } obstacle)
         {
             return obstacle;
-        }
-
-        if (slowPath is not null && await slowPath.IsLowerAsync(session, changes, this, cancellationToken).ConfigureAwait(false))
-        {
-            var name = changes.MaxBy(change => change.Cost)!.Saved.Table.Name;
-            return $"the test changed so many rows of table {name} that undoing them would take longer";
         }
 
         changed.UnionWith(changes.Select(change => change.Saved.Table.Name));

@@ -24,18 +24,23 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     /// <summary>Whether it is a sequence from which applications may hold ids in advance, so that its position is not compared.</summary>
     public bool KeepsPosition { get; private init; }
 
-    /// <summary>Null for a small table.</summary>
+    /// <summary>Whether a reset has left its rows in another order than that of the baseline.</summary>
+    public bool IsReordered { get; set; }
+
+    /// <summary>Null for a table that is compared row by row.</summary>
     private SavedRanges? Ranges { get; init; }
 
     /// <summary>Describes a table that was created after the baseline, so that the reset empties it.</summary>
     public static SavedTable CreateEmpty(Table table) =>
         new(table, [], hasValues: true, table.IsSequence ? "it is a new sequence" : FindWhyNotWritable(table));
 
-    public static async Task<SavedTable> CaptureAsync(SqlSession session, Table table, CancellationToken cancellationToken)
+    public static async Task<SavedTable> CaptureAsync(
+        SqlSession session, Table table, bool restoresRowOrder, CancellationToken cancellationToken)
     {
         var whyNotWritable = FindWhyNotWritable(table);
         var hasValues = whyNotWritable is null && table.Size <= MaxSize;
-        var mayHaveRanges = whyNotWritable is null && table is { IsTransactional: true, Columns.Count: > 0 };
+        var isReloaded = restoresRowOrder && hasValues && !table.HasPrimaryKey;
+        var mayHaveRanges = !isReloaded && whyNotWritable is null && table is { IsTransactional: true, Columns.Count: > 0 };
         var limit = mayHaveRanges ? $"LIMIT {SavedRanges.MaxSmallRows + 1}" : "";
         var rows = await TableRows.ReadAsync(session, table, hasValues, limit, cancellationToken).ConfigureAwait(false);
         if (mayHaveRanges && rows.Count > SavedRanges.MaxSmallRows)
@@ -106,12 +111,13 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
             return null;
         }
 
+        IsReordered |= !table.HasPrimaryKey && changes.Exists(change => !change.KeepsWrittenOrder);
+
         // All deletions come first, so that no unique value is in the way.
         List<Row> missing = [.. changes.SelectMany(change => change.Missing)];
         return CreateChange(changes.SelectMany(change => GetDeletes(change.Surplus, change.Condition)), missing) with
         {
             Conditions = [.. changes.Where(change => change.Missing.Count > 0).Select(change => change.Condition)],
-            Cost = missing.Count + changes.Sum(change => change.Surplus.Count),
         };
     }
 
@@ -120,7 +126,9 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
         var current = await TableRows.ReadAsync(session, table, withValues: false, cancellationToken).ConfigureAwait(false);
         var counts = current.CountBy(row => row.Hash).ToDictionary();
         var expected = rows.CountBy(row => row.Hash).ToDictionary();
-        if (counts.Count == expected.Count && counts.All(count => expected.GetValueOrDefault(count.Key) == count.Value))
+        var hasMovedRows = hasValues && table is { IsTransactional: true, HasPrimaryKey: false }
+            && !current.Select(row => row.Hash).SequenceEqual(rows.Select(row => row.Hash));
+        if (!hasMovedRows && counts.Count == expected.Count && counts.All(count => expected.GetValueOrDefault(count.Key) == count.Value))
         {
             return null;
         }
@@ -165,7 +173,4 @@ internal sealed record TableChange(SavedTable Saved, IReadOnlyList<Row> Inserted
 {
     /// <summary>Select the parts of the table that get the inserted rows.</summary>
     public IReadOnlyList<string> Conditions { get; init; } = ["TRUE"];
-
-    /// <summary>The number of rows that are deleted or inserted in a large table; 0 for any other.</summary>
-    public int Cost { get; init; }
 }

@@ -18,6 +18,9 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
     public sealed override string AdviceOnLostObjects =>
         $"If it creates its tables late or at first use, set {nameof(MariaDbSpec.KeepNewObjects)} = true in the {nameof(MariaDbSpec)}.";
 
+    public sealed override IEnumerable<string> ReorderedTables =>
+        Databases.Rows.Tables.Where(saved => saved.IsReordered).Select(saved => saved.Table.Name.ToString());
+
     protected ServerContext Server => all.Server;
 
     /// <summary>The databases at the baseline, with the new tables that have been kept since.</summary>
@@ -59,7 +62,8 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
 
     protected async Task CaptureDatabasesAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        Databases = _captured = await SavedDatabases.CaptureAsync(session, Server, cancellationToken).ConfigureAwait(false);
+        Databases = _captured = await SavedDatabases.CaptureAsync(session, Server, RestoresRowOrder, cancellationToken)
+            .ConfigureAwait(false);
         Warn(Server.Exclusions.DescribeUnmatched(
             [.. Databases.Rows.Excluded.SelectMany(table => new[] { table.Name.Name, $"{table.Name}" })]));
         if (Databases.Rows.Tables.Any(saved => saved.Table.Name.Name.Equals("qrtz_triggers", StringComparison.OrdinalIgnoreCase)))
@@ -81,8 +85,15 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
         }
     }
 
-    /// <summary>The slow path removes the tables that were kept.</summary>
-    protected void ForgetKeptTables() => Databases = _captured;
+    /// <summary>The slow path removes the tables that were kept, and restores the order of all rows.</summary>
+    protected void OnRestored()
+    {
+        Databases = _captured;
+        foreach (var saved in Databases.Rows.Tables)
+        {
+            saved.IsReordered = false;
+        }
+    }
 
     /// <summary>Compares the definitions with the baseline. New tables join the baseline if the spec says so.</summary>
     /// <returns>Why the slow path is needed; <see langword="null"/> when it is not.</returns>

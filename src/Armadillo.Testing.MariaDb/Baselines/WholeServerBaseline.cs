@@ -21,9 +21,6 @@ internal abstract class WholeServerBaseline : SqlBaseline
 
     protected LockHolders Locks { get; }
 
-    /// <summary>Null when the slow path must not be chosen for its speed. It would also reset what the spec excludes.</summary>
-    protected SlowPathCost? SlowPath => MayChooseSlowPath && Server.Exclusions.IsEmpty ? new SlowPathCost(Locks) : null;
-
     /// <summary>The counters when the server was last known to be at the baseline.</summary>
     protected Activity Mark { get; set; } = null!;
 
@@ -53,7 +50,7 @@ internal abstract class WholeServerBaseline : SqlBaseline
         var positions = await ReadKeptPositionsAsync(cancellationToken).ConfigureAwait(false);
         await Connection.DisposeAsync().ConfigureAwait(false);
         await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
-        ForgetKeptTables();
+        OnRestored();
 
         // The data directory lacks global variables, the rows of MEMORY tables, and MariaDB's AUTO_INCREMENT values that no row has used.
         var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);

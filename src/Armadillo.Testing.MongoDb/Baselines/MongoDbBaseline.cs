@@ -25,6 +25,8 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
     // Set by CaptureAsync, which is called first.
     private StoredData _data = null!;
 
+    public override IEnumerable<string> ReorderedTables => _data.ReorderedCollections;
+
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         using var primary = await ConnectAsync(cancellationToken).ConfigureAwait(false);
@@ -170,7 +172,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
     private async Task<string?> TryResetDataAsync(MongoConnection primary, CancellationToken cancellationToken)
     {
         await SettleTransactionsAsync(primary, cancellationToken).ConfigureAwait(false);
-        var change = await _data.RestoreAsync(primary, HasApplication, cancellationToken).ConfigureAwait(false);
+        var change = await _data.RestoreAsync(primary, HasApplication, RestoresRowOrder, cancellationToken).ConfigureAwait(false);
         NoteKept(_data.Kept);
         await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
         return change;

@@ -12,6 +12,7 @@ internal sealed class StoredData
     private readonly MongoDbServer _server;
     private readonly Catalog _catalog;
     private readonly Dictionary<CollectionName, StoredDocuments> _documents = [];
+    private readonly HashSet<CollectionName> _reordered = [];
     private readonly BsonValue _capturedPosition;
 
     /// <summary>Every change up to this position in the oplog has been undone.</summary>
@@ -34,6 +35,9 @@ internal sealed class StoredData
 
     /// <summary>The new collections and indexes that are being kept for an application.</summary>
     public List<string> Kept { get; } = [];
+
+    /// <summary>The collections whose natural order is no longer that of the baseline.</summary>
+    public IEnumerable<string> ReorderedCollections => _reordered.Select(name => name.ToString());
 
     /// <summary>Reads everything. The caller keeps others from writing meanwhile.</summary>
     public static async Task<StoredData> ReadAsync(MongoDbServer server, MongoConnection primary, CancellationToken cancellationToken)
@@ -67,14 +71,17 @@ internal sealed class StoredData
     {
         _position = _capturedPosition;
         _isRestored = true;
+        _reordered.Clear();
         Kept.Clear();
     }
 
     /// <param name="primary">The primary.</param>
     /// <param name="keepsNewObjects">Whether new collections and indexes stay, because an application may have created them.</param>
+    /// <param name="restoresOrder">Whether documents get back their natural order.</param>
     /// <param name="cancellationToken">Cancels the reset.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
-    public async Task<string?> RestoreAsync(MongoConnection primary, bool keepsNewObjects, CancellationToken cancellationToken)
+    public async Task<string?> RestoreAsync(
+        MongoConnection primary, bool keepsNewObjects, bool restoresOrder, CancellationToken cancellationToken)
     {
         var lost = await TakeLostChangesAsync(primary, cancellationToken).ConfigureAwait(false);
         for (var pass = 1; pass <= MaxPasses; pass++)
@@ -104,6 +111,12 @@ internal sealed class StoredData
 
                 hasWritten |= await stored.RestoreAsync(primary, group.Select(change => change.Id!), cancellationToken)
                     .ConfigureAwait(false);
+
+                // Only a deletion moves a document. The next pass finds those of the reset itself.
+                if (!_reordered.Contains(group.Key) && group.Any(change => change.Kind == "d" && stored.Contains(change.Id!)))
+                {
+                    hasWritten |= await CheckOrderAsync(primary, group.Key, restoresOrder, cancellationToken).ConfigureAwait(false);
+                }
             }
 
             _position = position;
@@ -121,6 +134,27 @@ internal sealed class StoredData
             name.Database,
             new() { { "delete", name.Name }, { "deletes", new BsonArray { BsonDocument.Parse("{ q: {}, limit: 0 }") } } },
             cancellationToken);
+
+    /// <summary>Restores the order of a collection, or notes that it has changed.</summary>
+    /// <returns>Whether it has written documents.</returns>
+    private async Task<bool> CheckOrderAsync(
+        MongoConnection primary, CollectionName name, bool restores, CancellationToken cancellationToken)
+    {
+        var misplaced = await _documents[name].FindMisplacedAsync(primary, cancellationToken).ConfigureAwait(false);
+        if (misplaced.Count == 0)
+        {
+            return false;
+        }
+
+        if (!restores)
+        {
+            _reordered.Add(name);
+            return false;
+        }
+
+        await _documents[name].ReinsertAsync(primary, misplaced, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
 
     /// <summary>Returns the changes that a restored data directory may lack, and moves the position to one that it has.</summary>
     private async Task<List<OplogChange>> TakeLostChangesAsync(MongoConnection primary, CancellationToken cancellationToken)

@@ -15,7 +15,7 @@ internal sealed class StoredDocuments(CollectionName name)
     /// <summary>A command may have 16 MB.</summary>
     private const int MaxBatchBytes = 8 * 1024 * 1024;
 
-    private readonly Dictionary<string, byte[]> _documents = [];
+    private readonly OrderedDictionary<string, byte[]> _documents = [];
 
     /// <summary>Returns null for a collection that is too large, or that cannot be read.</summary>
     public static async Task<StoredDocuments?> TryReadAsync(
@@ -71,7 +71,7 @@ internal sealed class StoredDocuments(CollectionName name)
 
         // New documents go first, because they may hold the unique values of old ones.
         await DeleteAsync(primary, added, cancellationToken).ConfigureAwait(false);
-        var documents = toRestore.Select(key => _documents[key]).ToList();
+        var documents = toRestore.OrderBy(_documents.IndexOf).Select(key => _documents[key]).ToList();
         try
         {
             await ReplaceAsync(primary, documents, cancellationToken).ConfigureAwait(false);
@@ -79,11 +79,34 @@ internal sealed class StoredDocuments(CollectionName name)
         catch (InvalidOperationException e) when (e.Message.Contains("E11000", StringComparison.Ordinal))
         {
             // Documents have swapped their unique values.
-            await DeleteAsync(primary, documents.Select(bytes => Parse(bytes)["_id"]), cancellationToken).ConfigureAwait(false);
-            await ReplaceAsync(primary, documents, cancellationToken).ConfigureAwait(false);
+            await ReinsertAsync(primary, documents, cancellationToken).ConfigureAwait(false);
         }
 
         return added.Count + documents.Count > 0;
+    }
+
+    public bool Contains(BsonValue id) => _documents.ContainsKey(GetKey(id));
+
+    /// <summary>Returns the documents that must move to the end, one after another, to restore the natural order.</summary>
+    public async Task<List<byte[]>> FindMisplacedAsync(MongoConnection primary, CancellationToken cancellationToken)
+    {
+        var find = new BsonDocument { { "find", name.Name }, { "projection", new BsonDocument("_id", 1) } };
+        var inOrder = 0;
+        foreach (var document in await primary.ReadAsync(name.Database, find, cancellationToken).ConfigureAwait(false))
+        {
+            if (_documents.IndexOf(GetKey(document["_id"])) == inOrder)
+            {
+                inOrder++;
+            }
+        }
+
+        return [.. _documents.Values.Skip(inOrder)];
+    }
+
+    public async Task ReinsertAsync(MongoConnection primary, List<byte[]> documents, CancellationToken cancellationToken)
+    {
+        await DeleteAsync(primary, documents.Select(bytes => Parse(bytes)["_id"]), cancellationToken).ConfigureAwait(false);
+        await ReplaceAsync(primary, documents, cancellationToken).ConfigureAwait(false);
     }
 
     private static string GetKey(BsonValue id) => Convert.ToBase64String(MongoConnection.Serialize(new BsonDocument("", id)));

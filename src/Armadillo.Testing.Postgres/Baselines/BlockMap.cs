@@ -88,6 +88,14 @@ internal sealed class BlockMap(uint file, uint[] blocks)
 
     public bool IsPlaced(int row) => blocks[row] != Nowhere;
 
+    /// <summary>Returns whether a row lies in a later block than the row after it. A missing row counts as being at the end.</summary>
+    public bool IsBehindNext(int row) => row + 1 < blocks.Length && blocks[row] > blocks[row + 1];
+
+    public uint GetBlock(int row) => blocks[row];
+
+    /// <summary>Returns the first row in the block of a row.</summary>
+    public int FindFirstInBlockOf(int row) => Array.IndexOf(blocks, blocks[row]);
+
     /// <summary>Ends a comparison of the suspect blocks. Those with rows that the baseline lacks stay suspect.</summary>
     public void Clear(IEnumerable<uint> stillSuspect) => _suspects = [.. stillSuspect];
 }

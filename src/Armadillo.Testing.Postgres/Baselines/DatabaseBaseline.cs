@@ -7,7 +7,8 @@ namespace Armadillo.Testing.Postgres.Baselines;
 
 /// <summary>The baseline of one database, and its fast path: rows and sequences are put back if no catalog has changed.</summary>
 internal sealed class DatabaseBaseline(
-    uint id, string name, PostgresServer server, SystemCatalogs catalogs, string directory, Action<string, TimeSpan> noteCost)
+    uint id, string name, PostgresServer server, SystemCatalogs catalogs, string directory, bool restoresRowOrder,
+    Action<string, TimeSpan> noteCost)
 {
     /// <summary>How often the log is read again for what applications have committed while the locks were taken.</summary>
     private const int MaxLockRounds = 3;
@@ -16,7 +17,7 @@ internal sealed class DatabaseBaseline(
         SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'm') AND relam <> (SELECT oid FROM pg_am WHERE amname = 'heap')
         """;
 
-    private readonly StoredRows _rows = new(Path.Combine(directory, id.ToString(CultureInfo.InvariantCulture)), noteCost);
+    private readonly StoredRows _rows = new(Path.Combine(directory, id.ToString(CultureInfo.InvariantCulture)), restoresRowOrder, noteCost);
     private readonly StoredSequences _sequences = new();
     private readonly TableGrowth _growth = new();
     private readonly UnwritableRelations _unwritable = new();
@@ -41,8 +42,9 @@ internal sealed class DatabaseBaseline(
     /// <summary>The relations of the baseline.</summary>
     public IReadOnlyList<Relation> Relations => _capturedRelations;
 
-    /// <summary>The tables of which the reset undoes only the changed rows.</summary>
-    public IReadOnlyList<LargeTable> LargeTables => _rows.LargeTables;
+    /// <summary>The large tables whose rows are no longer in the order of the baseline.</summary>
+    public IEnumerable<string> ReorderedTables =>
+        _rows.LargeTables.Where(large => large.IsReordered).Select(large => large.Table.PlainName);
 
     /// <summary>The new objects that resets have kept.</summary>
     public IReadOnlyList<string> KeptObjects => _keptObjects;
@@ -122,12 +124,11 @@ internal sealed class DatabaseBaseline(
     /// <summary>Undoes the changes that the reader has found in this database.</summary>
     /// <param name="wal">The reader; it has read the log after the test.</param>
     /// <param name="resetConnection">The connection to this database.</param>
-    /// <param name="slowPath">Says when the slow path is faster; null when it must not be chosen for that reason.</param>
     /// <param name="note">Gets what the output of the test should say.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     public async Task<string?> TryResetAsync(
-        WalReader wal, ResetConnection resetConnection, SlowPathCost? slowPath, Action<string> note, CancellationToken cancellationToken)
+        WalReader wal, ResetConnection resetConnection, Action<string> note, CancellationToken cancellationToken)
     {
         if (_foreignStorage is not null)
         {
@@ -173,13 +174,7 @@ internal sealed class DatabaseBaseline(
             _rows.LargeTables.ForEach(table => table.NoteWrites(blocks));
             var tables = locked.FindAll(relation => !IsSequence(relation));
             var plan = await _rows.PlanAsync(connection, tables, transaction.IsBusy, cancellationToken).ConfigureAwait(false);
-            var costs = plan.Undone.ConvertAll(changes => (changes.Table, changes.Cost));
-            if (slowPath is not null && await slowPath.CompareAsync(costs, cancellationToken).ConfigureAwait(false) is { } reason)
-            {
-                return reason;
-            }
-
-            await RewriteAsync(connection, transaction, locked, plan, cancellationToken).ConfigureAwait(false);
+            await RewriteAsync(connection, transaction, locked, plan, note, cancellationToken).ConfigureAwait(false);
         }
 
         foreach (var sequence in locked.Where(relation => IsSequence(relation) && transaction.IsBusy(relation)))
@@ -261,13 +256,13 @@ internal sealed class DatabaseBaseline(
     }
 
     private async Task RewriteAsync(
-        NpgsqlConnection connection, ResetTransaction transaction, List<Relation> relations, RowPlan plan,
+        NpgsqlConnection connection, ResetTransaction transaction, List<Relation> relations, RowPlan plan, Action<string> note,
         CancellationToken cancellationToken)
     {
         var sequences = relations.FindAll(relation => IsSequence(relation) && !transaction.IsBusy(relation));
         var tables = relations.FindAll(relation => !IsSequence(relation));
         var first = _sequences.BuildRestoreStatements(sequences).Prepend(ResetTransaction.PrepareWriting);
-        await _rows.RestoreAsync(connection, first, plan, cancellationToken).ConfigureAwait(false);
+        await _rows.RestoreAsync(connection, transaction, first, plan, note, cancellationToken).ConfigureAwait(false);
         var storage = await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
 
         // RESTART has given the sequences new files.
@@ -275,9 +270,10 @@ internal sealed class DatabaseBaseline(
         _relations = _relations.ConvertAll(relation =>
             restarted.Contains(relation.Id) ? relation with { File = storage[relation.Id].File } : relation);
         var compacted = await _growth.CompactAsync(connection, tables, storage, cancellationToken).ConfigureAwait(false);
+        compacted.AddRange(transaction.Rewritten);
         if (compacted.Count > 0)
         {
-            // So has VACUUM FULL, also for the large values.
+            // So have VACUUM FULL and CLUSTER, also for the large values.
             var files = (await connection.QueryAsync(
                 $"""
                 SELECT oid, pg_relation_filenode(oid), pg_relation_filenode(reltoastrelid) FROM pg_class

@@ -13,8 +13,6 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
     private readonly HashSet<uint> _reportedDatabases = [];
     private string? _snapshotObstacle;
 
-    protected override bool MayRestoreForSpeed => base.MayRestoreForSpeed && _snapshotObstacle is null;
-
     private RunDatabases RunDatabases => ((PostgresLease)Instance.Plan.Lease!).Databases;
 
     private PostgresNames Names => Server.Access.Names;

@@ -9,11 +9,8 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// </summary>
 internal sealed class LargeTable
 {
-    /// <summary>A table within both limits is reloaded quickly, which also restores the order of its rows.</summary>
+    /// <summary>A table with no more rows is reloaded, however wide they are, which also restores the order of its rows.</summary>
     public const int MaxSmallRows = 1000;
-
-    /// <inheritdoc cref="MaxSmallRows"/>
-    public const int MaxSmallBytes = 1 << 20;
 
     private readonly Relation _table;
     private readonly string _columns;
@@ -34,8 +31,8 @@ internal sealed class LargeTable
 
     public Relation Table => _table;
 
-    /// <summary>The number of its file at the last comparison.</summary>
-    public uint File => _map.File;
+    /// <summary>Whether a reset has left its rows in another order than that of the baseline.</summary>
+    public bool IsReordered { get; private set; }
 
     /// <summary>Saves the rows of a table in a file.</summary>
     /// <param name="connection">Is in a transaction with one snapshot.</param>
@@ -62,7 +59,7 @@ internal sealed class LargeTable
             }
         }
 
-        if (rows is { Count: <= MaxSmallRows, Length: <= MaxSmallBytes })
+        if (rows.Count <= MaxSmallRows)
         {
             return null;
         }
@@ -74,7 +71,7 @@ internal sealed class LargeTable
     }
 
     /// <summary>Notes that the table's file is that of the baseline again.</summary>
-    public void OnRestored() => (_map, _versions) = (_capturedMap.Copy(), _capturedVersions);
+    public void OnRestored() => (_map, _versions, IsReordered) = (_capturedMap.Copy(), _capturedVersions, false);
 
     /// <summary>After a crash, the server may use the ID of a transaction again that has written only to unlogged tables.</summary>
     public void OnRestarted() => _versions = _table.IsLogged ? _versions : null;
@@ -106,6 +103,7 @@ internal sealed class LargeTable
         {
             using var file = _rows.Open();
             var search = _rows.Expect(file, expected);
+            var previous = -1;
             await CopyLines.ReadAsync(connection, Select(ranges), Match, cancellationToken).ConfigureAwait(false);
 
             void Match(RowPosition position, ReadOnlySpan<byte> line)
@@ -113,6 +111,8 @@ internal sealed class LargeTable
                 if (search.Take(line) is { } row)
                 {
                     _map.Place(row, position.Block);
+                    IsReordered |= row < previous;
+                    previous = row;
                 }
                 else
                 {
@@ -121,6 +121,7 @@ internal sealed class LargeTable
             }
         }
 
+        IsReordered = IsReordered || expected.Exists(_map.IsBehindNext);
         _map.Clear(surplus.Select(position => position.Block));
         return new RowChanges(this, surplus, expected.FindAll(row => !_map.IsPlaced(row)))
         {
@@ -149,6 +150,11 @@ internal sealed class LargeTable
                 await import.BaseStream.WriteAsync(_rows.Read(file, row), cancellationToken).ConfigureAwait(false);
             }
         }
+
+        if (!IsReordered && changes.Missing is [var first, ..])
+        {
+            IsReordered = !await EndsInOrderAsync(connection, first, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private static async Task<uint> ReadFileAsync(NpgsqlConnection connection, Relation table, CancellationToken cancellationToken) =>
@@ -156,6 +162,25 @@ internal sealed class LargeTable
             $"LOCK TABLE ONLY {table.Name} IN ACCESS SHARE MODE; SELECT pg_relation_filenode({table.Id}::oid)",
             row => row.GetFieldValue<uint>(0),
             cancellationToken).ConfigureAwait(false))[0];
+
+    /// <summary>Returns whether the last rows of the baseline, which have been inserted again, follow the others as before.</summary>
+    private async Task<bool> EndsInOrderAsync(NpgsqlConnection connection, int firstInserted, CancellationToken cancellationToken)
+    {
+        var row = firstInserted == 0 ? 0 : _map.FindFirstInBlockOf(firstInserted - 1);
+        var block = firstInserted == 0 ? 0 : _map.GetBlock(row);
+        var isEqual = true;
+        using var file = _rows.Open();
+        await CopyLines.ReadAsync(connection, Select([(block, uint.MaxValue)]), Match, cancellationToken).ConfigureAwait(false);
+        return isEqual && row == _rows.Count;
+
+        void Match(RowPosition position, ReadOnlySpan<byte> line)
+        {
+            if (isEqual && row < _rows.Count)
+            {
+                isEqual = line.SequenceEqual(_rows.Read(file, row++));
+            }
+        }
+    }
 
     private async Task FindSuspectsAsync(NpgsqlConnection connection, bool isLocked, CancellationToken cancellationToken)
     {
@@ -207,7 +232,4 @@ internal sealed record RowChanges(LargeTable Table, List<RowPosition> Surplus, L
 {
     /// <summary>Whether all blocks had to be read to find them.</summary>
     public bool IsScanned { get; init; }
-
-    /// <summary>The cost of undoing them, in inserted rows. A deletion is cheaper, because it leaves the indexes alone.</summary>
-    public long Cost => Missing.Count + (Surplus.Count / 4);
 }

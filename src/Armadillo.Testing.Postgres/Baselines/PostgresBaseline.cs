@@ -39,13 +39,10 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     /// <summary>What <see cref="HasChangedAsync"/> has taken from the log, and the next reset would therefore miss.</summary>
     private string? _serverChange;
 
-    /// <summary>How many sessions had been terminated after the last reset.</summary>
-    private long _terminatedSessions;
-
     // Set by CaptureAsync, which is called first.
     private SystemCatalogs _catalogs = null!;
     private OpenTransactions _transactions = null!;
-    private HeldConnections _heldConnections = null!;
+    private EndedSessions _endedSessions = null!;
     private WalReader _wal = null!;
     private WalReader _walOfSnapshot = null!;
 
@@ -55,6 +52,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     public override string AdviceOnLostObjects =>
         $"If it creates its tables late or at first use, set {nameof(PostgresSpec.KeepNewObjects)} = true in the {nameof(PostgresSpec)}.";
 
+    public override IEnumerable<string> ReorderedTables => _databases.SelectMany(database => database.ReorderedTables);
+
     protected PostgresServer Server => server;
 
     protected SuperuserClient Client => server.SuperuserClient;
@@ -63,9 +62,6 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     protected IReadOnlyList<DatabaseBaseline> OpenDatabases => _databases;
 
     protected string TestDatabaseIds => SelectTestDatabases(server, _keptDatabases, "oid");
-
-    /// <summary>Whether the slow path may be chosen because it is faster. It would also reset what the spec excludes.</summary>
-    protected virtual bool MayRestoreForSpeed => MayChooseSlowPath && server.Exclusions.IsEmpty;
 
     /// <summary>Identifies the launch of the server. An existing server has only one.</summary>
     private object CurrentRun => Instance.GetLastRun() ?? Instance;
@@ -125,10 +121,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _sharedChecksums = await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false);
         _unloggedState = await ReadServerStateAsync(cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(cancellationToken).ConfigureAwait(false);
-        _heldConnections = new HeldConnections(Client, ClosePooledConnections);
-        await _heldConnections.CaptureAsync(DatabaseIds, cancellationToken).ConfigureAwait(false);
         WarnOfRisks();
-        _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
+        _endedSessions = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
 
         // This also flushes the log, so that the snapshot has everything that was just read.
         await _wal.ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -146,8 +140,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             return $"the test restarted it, so {stopped.Instance.Name} may have diverged";
         }
 
-        var slowPath = MayRestoreForSpeed ? new SlowPathCost(Client, DatabaseIds, _heldConnections) : null;
-        return await TryResetDataAsync(slowPath, cancellationToken).ConfigureAwait(false)
+        return await TryResetDataAsync(cancellationToken).ConfigureAwait(false)
             ?? await FindLaggingReplicaAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -171,7 +164,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _databases.ForEach(database => database.OnRestored());
 
         // The snapshot is what a crash leaves: unlogged tables are empty, and applications must not start like that.
-        if (await TryResetDataAsync(slowPath: null, cancellationToken).ConfigureAwait(false) is { } reason)
+        if (await TryResetDataAsync(cancellationToken).ConfigureAwait(false) is { } reason)
         {
             throw new InvalidOperationException($"the data of {Instance.Name} was restored, but {reason}");
         }
@@ -297,7 +290,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         }
     }
 
-    private async Task<string?> TryResetDataAsync(SlowPathCost? slowPath, CancellationToken cancellationToken)
+    private async Task<string?> TryResetDataAsync(CancellationToken cancellationToken)
     {
         var connections = _databases.ToDictionary(
             database => database, database => new ResetConnection(server.KeptConnections, database.Name, cancellationToken));
@@ -310,11 +303,10 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
         try
         {
-            var reason = await PrepareResetAsync(slowPath, cancellationToken).ConfigureAwait(false);
+            var reason = await PrepareResetAsync(cancellationToken).ConfigureAwait(false);
             foreach (var database in _databases)
             {
-                reason ??= await database.TryResetAsync(_wal, connections[database], slowPath, Note, cancellationToken)
-                    .ConfigureAwait(false);
+                reason ??= await database.TryResetAsync(_wal, connections[database], Note, cancellationToken).ConfigureAwait(false);
                 if (reason is null)
                 {
                     connections[database].Complete();
@@ -335,37 +327,24 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     /// <summary>Ends what the test has left running, and reads the log.</summary>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
-    private async Task<string?> PrepareResetAsync(SlowPathCost? slowPath, CancellationToken cancellationToken)
+    private async Task<string?> PrepareResetAsync(CancellationToken cancellationToken)
     {
-        var mustRecount = _run != CurrentRun;
-        if (mustRecount)
+        if (await DiscardDeadConnectionsAsync(cancellationToken).ConfigureAwait(false) is { } obstacle)
         {
-            _run = CurrentRun;
-            ClosePooledConnections();
-            _databases.ForEach(database => database.OnRestarted(_wal));
-        }
-        else if (await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false) is var count && count != _terminatedSessions)
-        {
-            if (count > _terminatedSessions)
-            {
-                return "the test terminated sessions, whose dead connections may still be in pools";
-            }
-
-            // The test has reset the statistics.
-            _terminatedSessions = count;
+            return obstacle;
         }
 
+        var mustRecount = false;
         await DeleteDatabasesOfTestAsync(cancellationToken).ConfigureAwait(false);
         var ids = _databases.Select(database => database.Id);
         var reason = await _transactions.SettleAsync(ids, HasApplicationInTestProcess, OnTerminated, cancellationToken)
             .ConfigureAwait(false)
             ?? _serverChange
-            ?? await FindMassChangeAsync(slowPath, cancellationToken).ConfigureAwait(false)
             ?? await ReadLogAsync(cancellationToken).ConfigureAwait(false)
             ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
         if (mustRecount)
         {
-            _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
+            _endedSessions = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         }
 
         return reason;
@@ -422,7 +401,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             // Without the log, only a comparison shows that a template is unchanged.
             if (isOpen && (!isTemplate || !_wal.IsAvailable))
             {
-                _databases.Add(new DatabaseBaseline(id, name, server, _catalogs, StorageDirectory, NoteCost));
+                _databases.Add(new DatabaseBaseline(id, name, server, _catalogs, StorageDirectory, RestoresRowOrder, NoteCost));
             }
             else
             {
@@ -454,23 +433,30 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         }
     }
 
-    private async Task<long> CountTerminatedSessionsAsync(CancellationToken cancellationToken) => (await Client.QueryAsync(
-        $"SELECT 0::bigint{string.Concat(_databases.Select(database => $" + pg_stat_get_db_sessions_killed({database.Id})"))}",
-        row => row.GetInt64(0),
-        cancellationToken).ConfigureAwait(false))[0];
-
-    /// <summary>Only reading the log of a mass update can take many times as long as the slow path.</summary>
-    private async Task<string?> FindMassChangeAsync(SlowPathCost? slowPath, CancellationToken cancellationToken)
+    /// <summary>Empties the pools if the server has ended sessions. Connections that are in use stay open.</summary>
+    /// <returns>Why the slow path is needed; null when it is not.</returns>
+    private async Task<string?> DiscardDeadConnectionsAsync(CancellationToken cancellationToken)
     {
-        var tables = _databases.SelectMany(database => database.LargeTables, (database, table) => (database.Id, Table: table)).ToList();
-        if (slowPath is null || tables.Count == 0)
+        var ended = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        if (_run != CurrentRun)
         {
-            return null;
+            _run = CurrentRun;
+            ClosePooledConnections();
+            _databases.ForEach(database => database.OnRestarted(_wal));
+        }
+        else if (ended.HasCrashSince(_endedSessions))
+        {
+            return EndedSessions.CrashReason;
+        }
+        else if (ended.HasTerminationSince(_endedSessions, _databases.Select(database => database.Id)))
+        {
+            Client.CloseIdleConnections();
+            ClosePooledConnections();
+            RequestApplicationRestart(EndedSessions.DescribeTermination(Instance));
         }
 
-        var writes = await _wal.EstimateWritesAsync(cancellationToken).ConfigureAwait(false);
-        var costs = tables.ConvertAll(large => (large.Table, writes.GetValueOrDefault((large.Id, large.Table.File))));
-        return await slowPath.CompareAsync(costs, cancellationToken).ConfigureAwait(false);
+        _endedSessions = ended;
+        return null;
     }
 
     private async Task<string?> ReadLogAsync(CancellationToken cancellationToken)

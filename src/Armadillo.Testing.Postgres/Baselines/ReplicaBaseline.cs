@@ -18,11 +18,9 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
     /// <summary>Whether the fixture has promoted or paused it, which no copy of the primary repeats.</summary>
     private bool _wasChangedByFixture;
 
-    /// <summary>How many sessions of each database had been terminated after the last reset.</summary>
-    private Dictionary<uint, long> _terminatedSessions = [];
-
     // Set by CaptureAsync, which is called first.
     private OpenTransactions _transactions = null!;
+    private EndedSessions _endedSessions = null!;
 
     private SuperuserClient Client => replica.Client;
 
@@ -34,7 +32,7 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
         _wasChangedByFixture = status.IsPromoted || status.IsPaused;
         _run = Instance.GetLastRun();
         _unloggedState = await UnloggedReader.ReadAsync(cancellationToken).ConfigureAwait(false);
-        _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
+        _endedSessions = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         _transactions = new OpenTransactions(Client, IsTestConnection, pgBouncer: null);
         await _transactions.CaptureAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -95,22 +93,28 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
 
     private async Task<string?> FindObstacleAsync(CancellationToken cancellationToken)
     {
+        var ended = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         var status = await ReplicaStatus.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         if (_wasChangedByFixture || status.IsPromoted)
         {
             return _wasChangedByFixture ? "the fixture promoted or paused it" : "the test promoted it";
         }
 
-        var terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
         if (_run != Instance.GetLastRun())
         {
             // Npgsql hands out pooled connections without checking them.
             _run = Instance.GetLastRun();
             NpgsqlConnection.ClearAllPools();
         }
-        else if (terminatedSessions.Any(database => database.Value > _terminatedSessions.GetValueOrDefault(database.Key)))
+        else if (ended.HasCrashSince(_endedSessions))
         {
-            return "the test terminated sessions, whose dead connections may still be in pools";
+            return EndedSessions.CrashReason;
+        }
+        else if (ended.HasTerminationSince(_endedSessions, ended.Terminated.Keys))
+        {
+            NpgsqlConnection.ClearAllPools();
+            NpgsqlVersions.ClearPoolsOf([replica.Port]);
+            RequestApplicationRestart(EndedSessions.DescribeTermination(Instance));
         }
 
         var unloggedState = await UnloggedReader.ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -120,9 +124,9 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
         }
 
         // An open transaction would hold up the replay of the reset.
-        var reason = await _transactions.SettleAsync(terminatedSessions.Keys, sharesPools: false, Note, cancellationToken)
+        var reason = await _transactions.SettleAsync(ended.Terminated.Keys, sharesPools: false, Note, cancellationToken)
             .ConfigureAwait(false);
-        _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
+        _endedSessions = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         if (status.IsPaused)
         {
             await replica.ResumeReplayAsync(cancellationToken).ConfigureAwait(false);
@@ -131,10 +135,4 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
 
         return reason;
     }
-
-    private async Task<Dictionary<uint, long>> CountTerminatedSessionsAsync(CancellationToken cancellationToken) =>
-        (await Client.QueryAsync(
-            "SELECT oid, pg_stat_get_db_sessions_killed(oid) FROM pg_database",
-            row => (row.GetFieldValue<uint>(0), row.GetInt64(1)),
-            cancellationToken).ConfigureAwait(false)).ToDictionary();
 }

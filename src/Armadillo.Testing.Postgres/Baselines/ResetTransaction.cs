@@ -25,6 +25,9 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
     private List<uint> _busy = [];
     private bool _hasBegun;
 
+    /// <summary>The tables to which <see cref="TryAppendOnlyAsync"/> has given new files.</summary>
+    public List<Relation> Rewritten { get; } = [];
+
     /// <summary>Whether a long transaction uses the relation, so that it is not locked.</summary>
     public bool IsBusy(Relation relation) => _busy.Contains(relation.Id);
 
@@ -54,6 +57,61 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
                 missing = [.. _wanted];
                 new Random(attempt).Shuffle(missing);
             }
+        }
+    }
+
+    /// <summary>Makes COPY append to a locked table until the commit, instead of filling gaps. Its readers wait meanwhile.</summary>
+    /// <remarks>
+    /// COPY does so in a file that its own transaction has created. TRUNCATE would create one too, but it hides the rows from older
+    /// snapshots, and refuses a table that a foreign key refers to.
+    /// </remarks>
+    /// <returns>Why that is impossible; null when it is done.</returns>
+    public async Task<string?> TryAppendOnlyAsync(Relation table, CancellationToken cancellationToken)
+    {
+        // A wait in the queue of the lock could make a reader that goes on to write the victim of a deadlock.
+        var sql = $"""
+            SAVEPOINT new_file;
+            DO $$
+            DECLARE
+                target regclass := {table.Id}::oid;
+                clustered name := (
+                    SELECT relname FROM pg_index JOIN pg_class ON oid = indexrelid WHERE indrelid = target AND indisclustered);
+            BEGIN
+                IF EXISTS (SELECT FROM pg_event_trigger WHERE evtenabled IN ('A', 'R')) THEN
+                    RAISE 'an event trigger is enabled ALWAYS or REPLICA';
+                END IF;
+                FOR attempts_left IN REVERSE 20..0 LOOP
+                    BEGIN
+                        EXECUTE format('LOCK TABLE ONLY %s NOWAIT', target);
+                        EXIT;
+                    EXCEPTION WHEN lock_not_available THEN
+                        IF attempts_left = 0 THEN
+                            RAISE 'an open transaction has read it';
+                        END IF;
+                        PERFORM pg_sleep(0.005);
+                    END;
+                END LOOP;
+                EXECUTE format('CREATE INDEX armadillo_row_order ON %s ((0))', target);
+                EXECUTE format('CLUSTER %s USING armadillo_row_order', target);
+                EXECUTE format('DROP INDEX %s.armadillo_row_order', (SELECT relnamespace::regnamespace FROM pg_class WHERE oid = target));
+                IF clustered IS NOT NULL THEN
+                    EXECUTE format('ALTER TABLE %s CLUSTER ON %I', target, clustered);
+                END IF;
+            END $$;
+            RELEASE new_file;
+            SELECT xmin::text::bigint FROM pg_class WHERE oid = {table.Id}
+            """;
+        try
+        {
+            // The log has the changes of the catalogs under the ID of the savepoint.
+            wal.Ignore((await connection.QueryAsync(sql, row => row.GetInt64(0), cancellationToken).ConfigureAwait(false))[0]);
+            Rewritten.Add(table);
+            return null;
+        }
+        catch (PostgresException e)
+        {
+            await connection.ExecuteAsync(["ROLLBACK TO new_file", "RELEASE new_file"], cancellationToken).ConfigureAwait(false);
+            return e.MessageText;
         }
     }
 

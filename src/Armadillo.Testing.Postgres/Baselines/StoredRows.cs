@@ -7,18 +7,19 @@ namespace Armadillo.Testing.Postgres.Baselines;
 
 /// <summary>The rows of the tables of one database, in files in the text format of COPY, which every type has.</summary>
 /// <param name="directory">Where the files are.</param>
+/// <param name="restoresRowOrder">Whether large tables are reloaded like small ones.</param>
 /// <param name="noteCost">Gets what a part of a reset was spent on, and its time.</param>
-internal sealed class StoredRows(string directory, Action<string, TimeSpan> noteCost)
+internal sealed class StoredRows(string directory, bool restoresRowOrder, Action<string, TimeSpan> noteCost)
 {
     /// <summary>Lists the tables with pages, their columns as COPY has them, and whether they can be large. A row takes 28 bytes.</summary>
     private static readonly string _tableQuery = $"""
         SELECT oid, array_to_string(ARRAY(SELECT format('r.%I', attname) FROM pg_attribute
                 WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum), ', '),
-            pg_relation_size(oid) > {LargeTable.MaxSmallRows * 28} OR pg_table_size(oid) > {LargeTable.MaxSmallBytes / 8}
+            pg_relation_size(oid) > {LargeTable.MaxSmallRows * 28}
         FROM pg_class c WHERE relkind = 'r' AND relpersistence <> 't' AND pg_relation_size(oid) > 0
         """;
 
-    private readonly HashSet<uint> _tablesWithRows = [];
+    private readonly Dictionary<uint, ReloadedTable> _tablesWithRows = [];
     private readonly Dictionary<uint, LargeTable> _largeTables = [];
 
     /// <summary>The small tables with rows whose changes the log does not show: the query for a checksum, and its result.</summary>
@@ -42,7 +43,7 @@ internal sealed class StoredRows(string directory, Action<string, TimeSpan> note
         {
             var (columns, mayBeLarge) = tablesWithPages[table.Id];
             var isFollowed = hasLog && table.IsLogged;
-            if (!mayBeLarge || columns.Length == 0)
+            if (restoresRowOrder || !mayBeLarge || columns.Length == 0)
             {
                 await ExportAsync(connection, table, cancellationToken).ConfigureAwait(false);
             }
@@ -53,7 +54,13 @@ internal sealed class StoredRows(string directory, Action<string, TimeSpan> note
                 continue;
             }
 
-            if (new FileInfo(GetPath(table)).Length > 0 && _tablesWithRows.Add(table.Id) && !isFollowed)
+            if (new FileInfo(GetPath(table)).Length == 0)
+            {
+                continue;
+            }
+
+            _tablesWithRows[table.Id] = new ReloadedTable(table, GetPath(table));
+            if (!isFollowed)
             {
                 unfollowed[table.Id] = SelectChecksum(table, columns);
             }
@@ -97,22 +104,24 @@ internal sealed class StoredRows(string directory, Action<string, TimeSpan> note
 
     /// <summary>Puts the rows back, in the caller's transaction. TRUNCATE would make readers wait, or show them no rows.</summary>
     /// <param name="connection">The database.</param>
+    /// <param name="transaction">Has locked the tables.</param>
     /// <param name="first">Statements that run before that, without a round trip of their own.</param>
     /// <param name="plan">What is to be done.</param>
+    /// <param name="note">Gets what the output of the test should say.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task RestoreAsync(
-        NpgsqlConnection connection, IEnumerable<string> first, RowPlan plan, CancellationToken cancellationToken)
+        NpgsqlConnection connection, ResetTransaction transaction, IEnumerable<string> first, RowPlan plan, Action<string> note,
+        CancellationToken cancellationToken)
     {
-        await connection.ExecuteAsync([.. first, .. plan.Reloaded.Select(table => $"DELETE FROM ONLY {table.Name}")], cancellationToken)
+        var emptied = plan.Reloaded.Where(table => !_tablesWithRows.ContainsKey(table.Id));
+        await connection.ExecuteAsync([.. first, .. emptied.Select(table => $"DELETE FROM ONLY {table.Name}")], cancellationToken)
             .ConfigureAwait(false);
-        foreach (var table in plan.Reloaded.Where(table => _tablesWithRows.Contains(table.Id)))
+        foreach (var table in plan.Reloaded.Where(table => _tablesWithRows.ContainsKey(table.Id)))
         {
             var start = Stopwatch.GetTimestamp();
-            using var file = File.OpenRead(GetPath(table));
-            var rows = await connection.BeginImportAsync($"COPY {table.Name} FROM STDIN", cancellationToken).ConfigureAwait(false);
-            await using (rows.ConfigureAwait(false))
+            if (await _tablesWithRows[table.Id].ReloadAsync(connection, transaction, cancellationToken).ConfigureAwait(false) is { } reason)
             {
-                await file.CopyToAsync(rows.BaseStream, cancellationToken).ConfigureAwait(false);
+                note($"the order of the rows in table {table.PlainName} could not be restored: {reason}");
             }
 
             noteCost($"table {table.PlainName} was reloaded", Stopwatch.GetElapsedTime(start));

@@ -106,47 +106,6 @@ internal sealed class WalReader
         _writtenBlocks.Remove(database);
     }
 
-    /// <summary>Estimates from a few samples how many rows of each file have been written in a long log that has not been read.</summary>
-    /// <returns>Nothing if the log is short, or cannot be read.</returns>
-    public async Task<Dictionary<(uint Database, uint File), long>> EstimateWritesAsync(CancellationToken cancellationToken)
-    {
-        const int Samples = 8;
-        const int SampleBytes = 1 << 16;
-        if (_position is null)
-        {
-            return [];
-        }
-
-        var length = (await _client.QueryAsync(
-            "SELECT (pg_current_wal_flush_lsn() - $1::pg_lsn)::bigint", [_position], row => row.GetInt64(0), cancellationToken)
-            .ConfigureAwait(false))[0];
-        if (length < 4 * Samples * SampleBytes)
-        {
-            return [];
-        }
-
-        try
-        {
-            var records = await _client.QueryAsync(
-                $"""
-                SELECT ids[1]::oid, ids[2]::oid, xid::text::bigint
-                FROM generate_series(0, {Samples - 1}) sample, CAST($1::pg_lsn + sample * $2 AS pg_lsn) start,
-                    pg_get_wal_records_info(start, start + {SampleBytes}), regexp_match(block_ref, 'rel [0-9]+/([0-9]+)/([0-9]+)') ids
-                WHERE {IsRowRecord}
-                """,
-                [_position, length / Samples],
-                row => (Key: (row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1)), Transaction: row.GetInt64(2)),
-                cancellationToken).ConfigureAwait(false);
-            return records.Where(record => !_ownTransactions.Contains(record.Transaction)).CountBy(record => record.Key)
-                .ToDictionary(count => count.Key, count => count.Value * length / (Samples * SampleBytes));
-        }
-        catch (PostgresException)
-        {
-            // The read that follows says why.
-            return [];
-        }
-    }
-
     /// <summary>Reads up to the current end of the log.</summary>
     /// <exception cref="PostgresException">So much was written that the server has deleted the beginning.</exception>
     public async Task ReadAsync(CancellationToken cancellationToken)

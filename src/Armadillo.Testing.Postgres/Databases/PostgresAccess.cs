@@ -21,7 +21,7 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
 
     /// <summary>As in a replica, neither triggers nor foreign keys act. The formats let COPY read exactly what it has written.</summary>
     private const string ResetOptions = "-c session_replication_role=replica -c role=none -c lock_timeout=10s -c extra_float_digits=3 "
-        + "-c datestyle=ISO -c intervalstyle=postgres -c xmloption=content -c array_nulls=on";
+        + "-c datestyle=ISO -c intervalstyle=postgres -c xmloption=content -c array_nulls=on -c synchronize_seqscans=off";
 
     public PostgresNames Names { get; init; } = PostgresNames.Default;
 

@@ -43,6 +43,8 @@ internal sealed class SuperuserClient(Instance server, PostgresAccess access) : 
         return await command.ReadRowsAsync(read, cancellationToken).ConfigureAwait(false);
     }
 
+    public void CloseIdleConnections() => _dataSource.ClearPool();
+
     public ValueTask DisposeAsync() => _dataSource.DisposeAsync();
 
     private NpgsqlCommand CreateCommand(string statement)

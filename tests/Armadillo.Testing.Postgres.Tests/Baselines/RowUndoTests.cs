@@ -35,21 +35,18 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         AssertUndoesRowsAsync(new PostgresSpec { Executable = Prerequisites.NewestPostgresServer }, seed: 3);
 
     [Fact]
-    public async Task A_mass_change_takes_the_slow_path_and_rows_are_undone_after_it_and_after_a_kill()
+    public async Task A_mass_change_restarts_nothing_and_rows_are_undone_after_the_slow_path_and_after_a_kill()
     {
         await using var tests = new TestSeries<SeededTables>(() => new SeededTables(new PostgresSpec()));
         var tables = tests.Fixture;
         const string Change = "DELETE FROM items WHERE id % 500 = 7; UPDATE unlogged SET n = 1 WHERE id = 7";
         await tests.RunAsync(() => tables.RunAsync($"VACUUM FULL items\n\n{Change}"));
 
-        // COPY has few records in the log, so only the comparison shows how much it has written.
-        foreach (var mass in new[] { MassInsert, "COPY keyless (n) FROM PROGRAM 'seq 120000'" })
-        {
-            var output = await tests.RunAsync(() => tables.RunAsync(mass));
+        // No connection is open, but a client that connects for each poll may come at any time.
+        Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(MassInsert)));
 
-            Assert.Contains("slow reset of db: the test changed so many rows of table public.keyless", output, StringComparison.Ordinal);
-            Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));
-        }
+        Assert.Contains("slow reset", await tests.RunAsync(() => tables.RunAsync("DROP TABLE small")), StringComparison.Ordinal);
+        Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));
 
         Assert.DoesNotContain("slow", await tests.RunAsync(ChangeAndKillAsync), StringComparison.Ordinal);
         Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));
@@ -59,22 +56,6 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
             await tables.RunAsync(Change);
             await tables["db"].KillAsync();
         }
-    }
-
-    [Fact]
-    public async Task A_mass_change_spares_a_connection_that_a_test_keeps_but_not_one_in_a_pool()
-    {
-        await using var tests = new TestSeries<SeededTables>(() => new SeededTables(new PostgresSpec()) { VerifiesReset = false });
-        await tests.RunAsync(static () => { });
-        await using var source = NpgsqlDataSource.Create(tests.Fixture["db"].Access["connectionString"]);
-        await using var pooled = source.CreateCommand(MassInsert);
-        Assert.Contains("slow reset of db", await tests.RunAsync(() => pooled.ExecuteNonQueryAsync()), StringComparison.Ordinal);
-
-        await using var kept = source.CreateConnection();
-        await tests.RunAsync(() => kept.OpenAsync());
-
-        Assert.Equal("", await tests.RunAsync(() => SeededTables.RunAsync(kept, MassInsert)));
-        Assert.Equal("1501", await SeededTables.RunAsync(kept, "SELECT count(*) FROM ONLY keyless"));
     }
 
     [Fact]
@@ -157,7 +138,6 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
 
         await AssertUndoesLateTransactionsAsync(tests);
 
-        // The slow path would end the application's connection.
         Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(MassInsert)));
         Assert.Equal(witnesses, await SeededTables.RunAsync(application, SeededTables.Witnesses));
     }

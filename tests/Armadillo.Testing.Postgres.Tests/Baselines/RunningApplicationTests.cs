@@ -35,7 +35,7 @@ public sealed class RunningApplicationTests
         (Func<Task> Change, string Output)[] cases =
         [
             (() => shop.RunAsync("INSERT INTO jobs VALUES (1); DELETE FROM users"), "^$"),
-            (() => shop.RunAsync(Terminate), "slow reset of db: the test terminated sessions"),
+            (() => shop.RunAsync(Terminate), "^[^\n]*app restarted, because the test terminated sessions of db$"),
             (() => shop.RunAsync("DROP TABLE jobs"), @"slow reset of db: the test changed the schema of database test_1 \(.*pg_class"),
             (() => shop["db"].RestartAsync(), "app restarted, because the test restarted db"),
             (() => shop["db"].KillAsync(), "db started"),

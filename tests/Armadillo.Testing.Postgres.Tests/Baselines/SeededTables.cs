@@ -24,6 +24,7 @@ internal sealed class SeededTables(PostgresSpec server)
         CREATE TABLE documents (id int PRIMARY KEY, body text);
         INSERT INTO documents SELECT id, string_agg(md5(id || '.' || n), '') FROM generate_series(0, 20) id, generate_series(1, 1700) n
             GROUP BY id;
+        INSERT INTO documents SELECT generate_series(21, 1000);
         CREATE TABLE events (id int, kind int) PARTITION BY LIST (kind);
         CREATE TABLE even PARTITION OF events FOR VALUES IN (0); CREATE TABLE odd PARTITION OF events DEFAULT;
         INSERT INTO events SELECT n, abs(n % 2) FROM generate_series(-1, 2400) n;

@@ -17,7 +17,12 @@ internal sealed class BaselineFactory(Topology topology, IEnumerable<KitBaseline
     /// <summary>Returns a number that tells the files of a new baseline from those of all others.</summary>
     public int TakeGeneration() => Interlocked.Increment(ref _generation);
 
-    public List<ServerBaseline> CreateForKitServers() => [.. kits.SelectMany(kit => kit.Create())];
+    public List<ServerBaseline> CreateForKitServers()
+    {
+        List<ServerBaseline> servers = [.. kits.SelectMany(kit => kit.Create())];
+        servers.ForEach(server => server.RestoresRowOrder = options.RestoreRowOrder);
+        return servers;
+    }
 
     public List<ServerBaseline> CreateForAllServers()
     {
@@ -51,6 +56,13 @@ internal sealed class BaselineFactory(Topology topology, IEnumerable<KitBaseline
     /// </summary>
     public bool WasRestoredByAnother(ServerBaseline server) =>
         _knownRestoreCounts.TryGetValue(server, out var count) && count != _restoreCounts.GetValueOrDefault(server.Instance);
+
+    /// <summary>Returns the tables of a server that the resets to any of its baselines have reordered since its last slow reset.</summary>
+    public List<string> FindReorderedTables(Instance instance)
+    {
+        var baselines = _knownRestoreCounts.Keys.Where(server => server.Instance == instance && !WasRestoredByAnother(server));
+        return [.. baselines.SelectMany(server => server.ReorderedTables).Distinct().Order(StringComparer.Ordinal)];
+    }
 
     public void Forget(ServerBaseline server) => _knownRestoreCounts.Remove(server);
 }

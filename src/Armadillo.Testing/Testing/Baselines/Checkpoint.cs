@@ -64,7 +64,9 @@ internal sealed class Checkpoint(Topology topology, IReadOnlyList<ServerBaseline
 
     private static async Task RestoreAsync(ServerBaseline server, CancellationToken cancellationToken)
     {
-        if (await server.TryResetAsync(cancellationToken).ConfigureAwait(false) is { } reason)
+        // No application can be restarted in the middle of a test.
+        var reason = await server.TryResetAsync(cancellationToken).ConfigureAwait(false) ?? server.TakeRestartReason();
+        if (reason is not null)
         {
             throw new InvalidOperationException($"the data of {server.Instance.Name} before it cannot be restored, because {reason}");
         }

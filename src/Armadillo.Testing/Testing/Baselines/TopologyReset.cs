@@ -47,6 +47,20 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
 
     public void RequireSlowPath(Instance server, string reason) => _slowReasons[server] = reason;
 
+    /// <summary>Returns a possible cause of a test's failure for each server on which resets have left rows out of order.</summary>
+    public IEnumerable<string> DescribeReorderedTables()
+    {
+        foreach (var instance in Captured.Select(server => server.Instance))
+        {
+            if (factory.FindReorderedTables(instance) is [_, ..] tables)
+            {
+                yield return $"the order of the rows in {string.Join(", ", tables)} on {instance.Name} has changed in earlier tests. "
+                    + $"If this test depends on it, sort by a unique key, or set Tests:{nameof(TestOptions.RestoreRowOrder)} to true "
+                    + "(ARMADILLO_TESTS__RESTORE_ROW_ORDER=true).";
+            }
+        }
+    }
+
     /// <summary>Returns to the baseline when no test has left the servers to be reset.</summary>
     public Task<ResetReport> RunAsync(TimeSpan fastPathTimeout, CancellationToken cancellationToken) =>
         RunAsync(RunningInstances, fastPathTimeout, cancellationToken);
@@ -135,6 +149,17 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
         var dependents = FindRunningDependents([.. reasons.Keys.Select(server => server.Instance)]);
         var directories = reasons.Keys.OfType<DataDirectoryBaseline>().Select(server => server.Instance);
         await restarts.StopAsync([.. dependents, .. directories], cancellationToken).ConfigureAwait(false);
+        foreach (var requesting in Captured)
+        {
+            if (requesting.TakeRestartReason() is { } restartReason)
+            {
+                var applications = FindRunningDependents([requesting.Instance]).Except(restarts.Stopped)
+                    .Except(baseline.KitServers.Select(kit => kit.Instance)).ToList();
+                await restarts.StopAsync(applications, cancellationToken).ConfigureAwait(false);
+                Describe("restarted", applications, $", because {restartReason}");
+            }
+        }
+
         if (reasons.Count == 0 && restarts.Stopped.Count == 0 && HostedServices.IsEmpty)
         {
             return;

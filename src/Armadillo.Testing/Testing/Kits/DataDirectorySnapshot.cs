@@ -9,8 +9,6 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 {
     private string? _whyMissing = "it was not saved";
 
-    public bool IsSaved => _whyMissing is null;
-
     private string Data => instance.Directories.Data;
 
     private string? WhyUnreachable

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Workspaces;
@@ -29,6 +30,7 @@ public abstract class ServerBaseline
     /// </summary>
     private List<ApplicationHost> _hosts = [];
     private bool _hasGrown;
+    private string? _restartReason;
 
     /// <summary>Creates the baseline of a server. Nothing is captured yet.</summary>
     /// <param name="topology">The topology of the server.</param>
@@ -57,6 +59,15 @@ public abstract class ServerBaseline
     public virtual string AdviceOnLostObjects =>
         "If it creates them late, wait for that where the application is started, so that they are part of the baseline.";
 
+    /// <summary>
+    /// The tables in which the fast path has left rows out of order, and would not have with <see cref="RestoresRowOrder"/>. The output of
+    /// a failed test names them. Default: none.
+    /// </summary>
+    public virtual IEnumerable<string> ReorderedTables => [];
+
+    /// <summary>The value of <see cref="TestOptions.RestoreRowOrder"/>. Set before the capture.</summary>
+    protected internal bool RestoresRowOrder { get; internal set; }
+
     /// <summary>Whether an application that uses the server is running, as an instance or in the test process.</summary>
     /// <remarks>
     /// It remembers the objects that it has created at first use, so the fast path must empty them instead of deleting them.
@@ -68,11 +79,11 @@ public abstract class ServerBaseline
     protected bool HasApplicationInTestProcess => FindApplicationInTestProcess() is not null;
 
     /// <summary>
-    /// Whether the kit may ask for the slow path merely because it is faster. That is so if no application or other instance would notice
-    /// it, and <see cref="SaveDataDirectoryAsync"/> has made its copy, unless others run the server.
+    /// Whether the kit may ask for the slow path merely because it is faster. Always false: nothing can rule out a client that connects
+    /// only now and then, and it would not survive the restart.
     /// </summary>
-    protected bool MayChooseSlowPath => !HasOnlyFastPath && !HasKeptObjects && (Snapshot.IsSaved || !Instance.Plan.Spec.IsLaunched)
-        && !HasApplicationInTestProcess && Dependents.Find(Topology, [Instance]).Count == 0;
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    protected bool MayChooseSlowPath { get; }
 
     /// <summary>A private directory for the files of the baseline, outside of those that the server uses.</summary>
     protected string StorageDirectory
@@ -198,6 +209,9 @@ public abstract class ServerBaseline
     /// <summary>Returns whether the reset has kept new objects since the last call.</summary>
     internal bool TakeHasGrown() => Interlocked.Exchange(ref _hasGrown, false);
 
+    /// <summary>Returns why a restart of the applications was requested since the last call; null when none was.</summary>
+    internal string? TakeRestartReason() => Interlocked.Exchange(ref _restartReason, null);
+
     /// <summary>Returns the notes since the last call.</summary>
     internal IReadOnlyList<string> TakeNotes()
     {
@@ -241,6 +255,17 @@ public abstract class ServerBaseline
     /// <summary>Kills the server and starts it with an empty data directory, for a slow path that imports the baseline.</summary>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     protected Task RestartEmptyAsync(CancellationToken cancellationToken) => Snapshot.RestartEmptyAsync(cancellationToken);
+
+    /// <summary>
+    /// Lets the reset restart the applications that depend on the server and have a process of their own, for example because their pools
+    /// may hold dead connections. The servers of kits keep running. Call it in <see cref="TryResetAsync"/>.
+    /// </summary>
+    /// <param name="reason">A clause that follows "because", for the output of the test.</param>
+    protected void RequestApplicationRestart(string reason)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(reason);
+        _restartReason = reason;
+    }
 
     /// <summary>Adds something unusual that the reset did to the output of the test, for example <c>1 open transaction ended</c>.</summary>
     protected void Note(string text)

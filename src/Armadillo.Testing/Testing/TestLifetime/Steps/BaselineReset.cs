@@ -64,7 +64,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
             lease.Run.WriteOutput(lease.Topology.HideSecrets($"[{lease.Topology.Name}] possible cause, from an earlier reset: {warning}"));
         }
 
-        foreach (var cause in _baseline.Startup.ExplainFailure(end.FailureChain))
+        foreach (var cause in _baseline.Startup.ExplainFailure(end.FailureChain).Concat(_baseline.Reset.DescribeReorderedTables()))
         {
             lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {cause}");
         }

@@ -93,11 +93,11 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
         frame.GetMethod()?.DeclaringType?.Name == "WebApplicationFactory`1";
 
     /// <summary>On the thread pool, because the caller may block in the synchronization context of a test framework.</summary>
-    private static Task CallAsync(List<IStartupWatcher> watchers, Func<IStartupWatcher, Task> callAsync) => Task.Run(() =>
+    private static Task CallAsync(List<IStartupWatcher> watchers, Func<IStartupWatcher, Task> callAsync) => Task.Run(async () =>
     {
         ApplicationThreads.Leave();
         LibraryWork.Enter();
-        return Task.WhenAll(watchers.Select(watcher => HookBoundary.RunAsync(Purpose, () => callAsync(watcher))));
+        await Task.WhenAll(watchers.Select(watcher => HookBoundary.RunAsync(Purpose, () => callAsync(watcher)))).ConfigureAwait(false);
     });
 
     private void Join(IServiceCollection services)

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.Applications;
 using Armadillo.Testing.Identity;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.Workspaces;

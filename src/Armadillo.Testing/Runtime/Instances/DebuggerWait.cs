@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Stacks;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Time;

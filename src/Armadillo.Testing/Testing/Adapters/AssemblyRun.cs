@@ -6,7 +6,6 @@ using System.Reflection;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.Hosts;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;

@@ -1,7 +1,6 @@
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;

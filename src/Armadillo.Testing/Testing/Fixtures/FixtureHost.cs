@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Transactions;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
 

@@ -1,6 +1,5 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;

@@ -6,7 +6,6 @@ using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Fixtures;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;

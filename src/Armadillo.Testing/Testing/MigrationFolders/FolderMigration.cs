@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.MigrationFolders.Reading;
 using Armadillo.Testing.MigrationFolders.Tools;
 using Armadillo.Testing.Native;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.MigrationFolders.Reading;
 using Armadillo.Testing.Native;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Idle;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Standby;
 using Microsoft.Extensions.DependencyInjection;

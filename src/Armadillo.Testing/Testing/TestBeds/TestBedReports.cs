@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.ContinuousIntegration;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.TestBeds;

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Baselines;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime.SetUps;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text;
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.ContinuousIntegration;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Microsoft.Extensions.Options;
 

@@ -1,5 +1,4 @@
 using Armadillo.Testing.FailureData;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Records;
 

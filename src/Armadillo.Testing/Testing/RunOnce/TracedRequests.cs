@@ -111,12 +111,12 @@ internal sealed class TracedRequests : IDisposable
 
         protected override void OnEventWritten(EventWrittenEventArgs eventData) => HookBoundary.Run(Purpose, () =>
         {
-            if (LibraryWork.IsCurrent || !observer.FollowsCaller)
+            if (LibraryWork.IsCurrent)
             {
                 return;
             }
 
-            if (eventData.EventName == "RequestStart")
+            if (eventData.EventName == "RequestStart" && observer.FollowsCaller)
             {
                 observer.OnOperation(HttpSource);
                 _onEnded.Value = observer.OnStarted(isRequest: true);

@@ -39,7 +39,7 @@ internal sealed class OnceOnlyWork(SetUp owner, Func<IEnumerable<SetUpLease>> ge
     {
         lock (_lock)
         {
-            if (!_hasStopped && getLeases().Any(lease => lease.SeparatesGuardedWork))
+            if (!_hasStopped && _hasBegun && !owner.Guards.IsEmpty)
             {
                 _requests ??= new TracedRequests(observer);
             }

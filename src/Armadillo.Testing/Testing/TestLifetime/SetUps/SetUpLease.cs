@@ -39,9 +39,6 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
     /// <summary>Whether the guards of the set-up matter. Where classes share their data, they decide whether a teardown counts.</summary>
     public bool UsesGuards => !testBed.SharesData && Mode != ClassSetUpMode.PerClass;
 
-    /// <summary>Whether the set-up has guarded work that is kept apart from the rest.</summary>
-    public bool SeparatesGuardedWork => UsesGuards && Mode == ClassSetUpMode.Automatic && !owner.Guards.IsEmpty;
-
     /// <summary>Null unless the code of the set-up is running with the servers to itself.</summary>
     public StallWatch? StallWatch { get; set; }
 
@@ -102,7 +99,7 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
 
         _watch = keepsChanges ? await ChangeWatch.BeginAsync(baseline, CancellationToken.None).ConfigureAwait(false) : null;
         data.Store.NoteChange();
-        var countsWrites = owner.Phase == SetUpPhase.SettingUp && SeparatesGuardedWork;
+        var countsWrites = owner.Phase == SetUpPhase.SettingUp && Mode == ClassSetUpMode.Automatic && !owner.Guards.IsEmpty;
         await Writes.BeginAsync(countsWrites ? baseline.Captured : [], testBed.CleanupTimeout).ConfigureAwait(false);
         if (keepsChanges && baseline.Servers.OfType<CallbackBaseline>().FirstOrDefault() is { } server)
         {

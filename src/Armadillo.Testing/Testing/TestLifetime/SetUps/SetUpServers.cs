@@ -61,8 +61,15 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     public async Task OpenAsync(IEnumerable<TestBed> testBeds, bool isBeforeCode = false)
     {
         using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
-        await OpenInOrderAsync([.. testBeds]).ConfigureAwait(false);
-        OnceOnly.OnOpened(isBeforeCode);
+        try
+        {
+            await OpenInOrderAsync([.. testBeds]).ConfigureAwait(false);
+        }
+        finally
+        {
+            // The set-up goes on with the other servers if one cannot be used.
+            OnceOnly.OnOpened(isBeforeCode);
+        }
     }
 
     /// <summary>Notes which writes precede guarded work. It never waits, because a save may be waiting for the caller.</summary>
@@ -127,6 +134,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         await CloseAsync(keepsServers: false).ConfigureAwait(false);
         await workAsync().ConfigureAwait(false);
         await OpenInOrderAsync([.. open, testBed]).ConfigureAwait(false);
+        OnceOnly.OnOpened(isBeforeCode: false);
     }
 
     /// <summary>Makes the present state of open servers a baseline.</summary>

@@ -68,7 +68,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     private IEnumerable<uint> DatabaseIds => _databases.Select(database => database.Id).Concat(_closedDatabases.Keys);
 
-    private WriteCounter Writes => field ??= new WriteCounter(Client);
+    private WriteCounter Writes => field ??= new WriteCounter(Client, _databases.Exists(database => !database.IsLogged));
 
     private IEnumerable<PostgresDatabase> Databases =>
         _instances.Concat<PostgresDatabase>(server.KeptDatabases.Union(_keptDatabases)).Append(server.Queue.MainDatabase);

@@ -3,7 +3,9 @@ using Armadillo.Testing.Postgres.Databases;
 namespace Armadillo.Testing.Postgres.Baselines;
 
 /// <summary>Notices writes by the ID that a transaction gets at its first one, and the later ones by the growth of the log.</summary>
-internal sealed class WriteCounter(SuperuserClient client)
+/// <param name="client">The client of the primary.</param>
+/// <param name="hasUnloggedTables">Whether an open transaction can write without a trace in the log.</param>
+internal sealed class WriteCounter(SuperuserClient client, bool hasUnloggedTables = false)
 {
     /// <summary>A plain commit record with the header of a new page. A written row and its commit need more.</summary>
     private const int CommitBytes = 72;
@@ -30,7 +32,7 @@ internal sealed class WriteCounter(SuperuserClient client)
         return _count;
     }
 
-    private static bool HasWritten(Reading before, Reading after)
+    private bool HasWritten(Reading before, Reading after)
     {
         if (after.TransactionCount != before.TransactionCount)
         {
@@ -38,7 +40,7 @@ internal sealed class WriteCounter(SuperuserClient client)
         }
 
         var allowedGrowth = after.HasOpenWriter ? 0 : CommitBytes;
-        return before.HasOpenWriter && after.LogPosition - before.LogPosition > allowedGrowth;
+        return before.HasOpenWriter && (hasUnloggedTables || after.LogPosition - before.LogPosition > allowedGrowth);
     }
 
     private sealed record Reading(int TransactionCount, long LogPosition, bool HasOpenWriter);

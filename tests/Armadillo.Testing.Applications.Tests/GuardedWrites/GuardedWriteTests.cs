@@ -39,6 +39,15 @@ public sealed class GuardedWriteTests : IAsyncLifetime
     public Task Guarded_work_that_writes_is_shared_however_it_reaches_the_server() =>
         ExpectInTwoClassesAsync(typeof(Seeds), "milk,rice,tea and milk,salt,tea");
 
+    [Fact]
+    public async Task A_guarded_write_that_leaves_no_trace_in_the_log_is_shared()
+    {
+        await _tests.Fixture.RunAsync("ALTER TABLE orders SET UNLOGGED");
+        await RunClassAsync(typeof(UnloggedSeed), "rice");
+
+        Assert.Equal("milk,salt,tea", await RunClassAsync(typeof(UnloggedSeed), "salt"));
+    }
+
     private async Task ExpectInTwoClassesAsync(Type setUps, string expected)
     {
         var results = new List<(string SetUp, string Products)>();
@@ -68,6 +77,26 @@ public sealed class GuardedWriteTests : IAsyncLifetime
         finally
         {
             await series.EndAsync();
+        }
+    }
+
+    private static class UnloggedSeed
+    {
+        private static bool _isDone;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            using var connection = shop.Open();
+            SetUpClients.Run(connection, "BEGIN; UPDATE orders SET product = product");
+            if (!_isDone)
+            {
+                SetUpClients.Run(connection, SetUpClients.Insert("milk"));
+            }
+
+            SetUpClients.Run(connection, "COMMIT");
+            _isDone = true;
+            shop.Run(SetUpClients.Insert(own));
+            return Task.CompletedTask;
         }
     }
 }

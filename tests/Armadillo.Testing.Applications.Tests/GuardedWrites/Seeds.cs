@@ -166,4 +166,62 @@ internal static class Seeds
             await shop.PostAsync(Insert(own));
         }
     }
+
+    public static class WriteBeforeLookupOfItsId
+    {
+        private static string? _id;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            if (_id is null)
+            {
+                shop.Run(Insert("milk"));
+            }
+
+            _id ??= shop.Run(Select);
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+    }
+
+    public static class ConditionAsArgument
+    {
+        private static string? _id;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            Fill(shop, isFirst: _id is null);
+            _id ??= shop.Run(Select);
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+
+        private static void Fill(SetUpClients shop, bool isFirst) => shop.Run(isFirst ? Insert("milk") : Select);
+    }
+
+    public static class LoopInsideLibrary
+    {
+        private static bool _isDone;
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            if (!_isDone)
+            {
+                Array.ForEach([true, false], isWrite =>
+                {
+                    if (!isWrite)
+                    {
+                        shop.Run(Select);
+                        return;
+                    }
+
+                    shop.RunUntraced(Insert("milk"));
+                });
+                _isDone = true;
+            }
+
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+    }
 }

@@ -18,6 +18,9 @@ internal sealed record GuardField(FieldInfo Field, ServerEffect RemainingWork, M
 
     /// <summary>The code that is on the stack when the guarded work begins; null when it is not known.</summary>
     public CodeRange? Range { get; init; }
+
+    /// <summary>Whether the code depends on the field without setting it. That is guarded work only if other code sets the field.</summary>
+    public bool OnlyChecks { get; init; }
 }
 
 /// <summary>
@@ -79,7 +82,7 @@ internal sealed class GuardSearch(CallGraph calls)
     }
 
     /// <summary>Returns whether a method takes a place for a value and a factory for it, as <c>LazyInitializer</c> does.</summary>
-    private static bool TakesFactory(MethodBase method)
+    public static bool TakesFactory(MethodBase method)
     {
         var types = Array.ConvertAll(method.GetParameters(), parameter => parameter.ParameterType);
         var takesPlace = method.Name is "GetOrAdd" or "GetOrCreate" or "GetOrCreateAsync"
@@ -90,6 +93,12 @@ internal sealed class GuardSearch(CallGraph calls)
     /// <summary>The work of a lazy value does not run where the value is assigned.</summary>
     private static bool RunsWhenRead(FieldInfo field) =>
         FieldGuard.IsDeferred(field.FieldType) && !field.FieldType.IsAssignableTo(typeof(Task));
+
+    private static GuardField CheckOnly(FieldInfo field, CodeRange range) =>
+        new(field, ServerEffect.None, range.Method, range.Last) { Range = range, OnlyChecks = true };
+
+    private bool TakesCondition(MethodBase method) =>
+        calls.IsUserCode(method) && Array.Exists(method.GetParameters(), parameter => parameter.ParameterType == typeof(bool));
 
     private IEnumerable<GuardField> FindAt(MethodBase method, int index)
     {
@@ -114,6 +123,8 @@ internal sealed class GuardSearch(CallGraph calls)
                 {
                     Range = RunsWhenRead(field) ? null : FindStatement(method, body[index].Offset),
                 });
+            case { Callee: { } callee } when TakesCondition(callee) && calls.FindEffect(body[index]) != ServerEffect.None:
+                return GetInputs(method, index).Select(field => CheckOnly(field, FindStatement(method, body[index].Offset)));
             default:
                 return [];
         }
@@ -167,6 +178,10 @@ internal sealed class GuardSearch(CallGraph calls)
                     IsLogin = state.IsLogin,
                     Range = RunsWhenRead(field) ? null : new CodeRange(method, body[block[0]].Offset, body[last].Offset),
                 };
+            }
+            else
+            {
+                yield return CheckOnly(field, new CodeRange(method, body[block[0]].Offset, body[block[^1]].Offset));
             }
         }
     }

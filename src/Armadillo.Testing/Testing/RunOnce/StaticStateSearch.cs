@@ -57,7 +57,9 @@ internal sealed class StaticStateSearch
         var callers = methods.SelectMany(_calls.Read, (method, instruction) => (instruction.Callee, Call: (method, instruction.Offset)))
             .Where(entry => entry.Callee is not null)
             .ToLookup(entry => entry.Callee!, entry => entry.Call);
-        foreach (var place in methods.SelectMany(_search.Find))
+        var places = methods.SelectMany(_search.Find).ToList();
+        var checks = places.Where(place => place.OnlyChecks).ToLookup(place => place.Field);
+        foreach (var place in places.Where(place => !place.OnlyChecks))
         {
             foreach (var location in Locate(place, fields, methods))
             {
@@ -65,7 +67,11 @@ internal sealed class StaticStateSearch
                 _guards.TryAdd(location, new FieldGuard(location.Root, location.Path, initialValue) { IsLogin = location.IsLogin });
                 var guard = _guards[location];
                 guard.MayWrite |= place.Work == ServerEffect.MayWrite;
-                found.TryAdd(guard, CreateCode());
+                if (found.TryAdd(guard, CreateCode()))
+                {
+                    checks[place.Field].ToList().ForEach(check => found[guard].Locator.Add(check.Range, entrances: []));
+                }
+
                 found[guard].Add(place, callers);
             }
         }

@@ -69,7 +69,8 @@ internal sealed class WorkLocator(CallGraph calls, GuardSearch search, Lock sear
             {
                 var start = _ranges.Where(statements[outermost].Overlaps).Min(range => range.First);
                 var isAtStart = IsFirstEffect(statements[outermost], start)
-                    && statements.Take(outermost).All(statement => IsFirstEffect(statement, start: 0));
+                    && statements.Take(outermost).All(statement => IsFirstEffect(statement, start: 0))
+                    && Enumerable.Range(0, outermost).All(index => CallsOnce(statements[index + 1], statements[index]));
                 return isAtStart ? CallerPlace.AtStart : CallerPlace.Inside;
             }
 
@@ -113,6 +114,11 @@ internal sealed class WorkLocator(CallGraph calls, GuardSearch search, Lock sear
         var callees = effects.Select(instruction => instruction.Callee).OfType<MethodBase>().ToList();
         return callees.Count <= 1 && !callees.Exists(StartsApplication);
     }
+
+    /// <summary>A method of a package between two frames, such as <c>ForEach</c>, may have called the inner one before.</summary>
+    private bool CallsOnce(CodeRange outer, CodeRange inner) => calls.Read(outer.Method).Where(outer.Contains)
+        .Select(instruction => instruction.Callee).OfType<MethodBase>()
+        .Any(callee => GuardSearch.TakesFactory(callee) || inner.IsInMethodOf(new CodeRange(callee)));
 
     private bool HasEffect(IlInstruction instruction)
     {

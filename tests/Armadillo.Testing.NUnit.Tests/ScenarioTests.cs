@@ -32,9 +32,13 @@ public sealed class ScenarioTests(NUnitRun run) : SharedScenarioTests(run), ICla
     [Theory]
     [InlineData("ToolFromOneTimeMethod", "Passed")]
     [InlineData("ToolMissingInOneTimeMethod", "NotExecuted")]
+    [InlineData("ToolMissingInDisposal", "NotExecuted")]
     [InlineData("ToolMissingInConstructor", "NotExecuted")]
-    public void One_time_code_can_install_a_tool_and_its_failure_without_the_tool_is_a_skip(string testClass, string outcome) =>
+    public void One_time_code_can_install_a_tool_and_its_failure_without_the_tool_is_a_skip(string testClass, string outcome)
+    {
         Assert.Equal(outcome, _run[$"{testClass}.Test"].Outcome);
+        Assert.DoesNotMatch($"TearDown failed .*{testClass}", _run.Output);
+    }
 
     [Fact]
     public void The_same_tests_run_on_each_topology_that_the_attributes_name()

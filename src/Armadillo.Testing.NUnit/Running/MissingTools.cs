@@ -91,42 +91,60 @@ internal static class MissingTools
     {
         object? IMethodInfo.Invoke(object? fixture, params object?[]? args)
         {
-            var suite = TestExecutionContext.CurrentContext.CurrentTest;
+            var context = TestExecutionContext.CurrentContext;
             try
             {
-                return inner.Invoke(fixture, args) switch
+                return inner.Invoke(fixture ?? context.CurrentTest.Fixture, args) switch
                 {
-                    Task task => AwaitAsync(task, suite),
-                    ValueTask task => AwaitAsync(task.AsTask(), suite),
+                    Task task => AwaitAsync(task, context),
+                    ValueTask task => AwaitAsync(task.AsTask(), context),
                     var result => result,
                 };
             }
-            catch (Exception) when (FindSkipReason(suite) is { } reason)
+            catch (Exception) when (FindSkipReason(context.CurrentTest) is { } reason)
             {
-                Ignore(reason);
+                Ignore(context, reason);
                 return Task.CompletedTask;
             }
         }
 
-        private async Task AwaitAsync(Task method, ITest suite)
+        private static async Task DisposeAsync(object? instance)
+        {
+            if (instance is IAsyncDisposable disposable)
+            {
+                await disposable.DisposeAsync().ConfigureAwait(false);
+            }
+            else
+            {
+                (instance as IDisposable)?.Dispose();
+            }
+        }
+
+        private async Task AwaitAsync(Task method, TestExecutionContext context)
         {
             try
             {
                 await method.ConfigureAwait(false);
             }
-            catch (Exception) when (FindSkipReason(suite) is { } reason)
+            catch (Exception) when (FindSkipReason(context.CurrentTest) is { } reason)
             {
-                Ignore(reason);
+                Ignore(context, reason);
             }
         }
 
-        /// <summary>At the teardown, the tests have been skipped already.</summary>
-        private void Ignore(string reason)
+        private void Ignore(TestExecutionContext context, string reason)
         {
-            if (!isTearDown)
+            // At the teardown, the tests have been skipped already.
+            if (isTearDown)
             {
-                throw new IgnoreException(reason);
+                return;
             }
+
+            // The disposal of a class that was only partly set up may throw, which in NUnit's hands would fail the run.
+            var instance = context.TestObject;
+            context.TestObject = null;
+            Blocking.Wait(async () => await DisposeAsync(instance).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing));
+            throw new IgnoreException(reason);
         }
     }
 }

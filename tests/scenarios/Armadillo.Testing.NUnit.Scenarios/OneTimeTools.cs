@@ -35,3 +35,18 @@ public sealed class ToolMissingInConstructor
     [Test]
     public void Test() => Check.True(false, "it ran");
 }
+
+[FixtureLifeCycle(LifeCycle.SingleInstance)]
+[RequiresTool("a-tool-that-nobody-has")]
+public sealed class ToolMissingInDisposal : IDisposable
+{
+    private FileStream _tool = null!;
+
+    [OneTimeSetUp]
+    public void Open() => _tool = File.OpenRead("a-tool-that-nobody-has");
+
+    [Test]
+    public void Test() => Check.True(false, "it ran");
+
+    public void Dispose() => _tool.Dispose();
+}

@@ -175,7 +175,7 @@ internal static class Seeds
         {
             if (_id is null)
             {
-                shop.Run(Insert("milk"));
+                shop.RunUntraced(Insert("milk"));
             }
 
             _id ??= shop.Run(Select);

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using System.Reflection.Emit;
 
@@ -94,8 +95,16 @@ internal sealed class GuardSearch(CallGraph calls)
     private static bool RunsWhenRead(FieldInfo field) =>
         FieldGuard.IsDeferred(field.FieldType) && !field.FieldType.IsAssignableTo(typeof(Task));
 
-    private static GuardField CheckOnly(FieldInfo field, CodeRange range) =>
-        new(field, ServerEffect.None, range.Method, range.Last) { Range = range, OnlyChecks = true };
+    /// <summary>
+    /// Work in several parts has no known start, because its first part may write unseen. Code that branches on a collection or a lazy
+    /// value usually just uses its content, so it counts only when it is seen to run.
+    /// </summary>
+    private static GuardField CheckOnly(FieldInfo field, CodeRange range)
+    {
+        var type = field.FieldType;
+        var hasContent = FieldGuard.IsDeferred(type) || (type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable)));
+        return new GuardField(field, ServerEffect.None, range.Method, range.Last) { Range = hasContent ? range : null, OnlyChecks = true };
+    }
 
     private bool TakesCondition(MethodBase method) =>
         calls.IsUserCode(method) && Array.Exists(method.GetParameters(), parameter => parameter.ParameterType == typeof(bool));

@@ -12,7 +12,11 @@ internal static class WriteCounter
     {
         var session = await connection.GetAsync(cancellationToken).ConfigureAwait(false);
         var counters = await session.QueryAsync(@"SHOW GLOBAL STATUS LIKE 'Com\_%'", cancellationToken).ConfigureAwait(false);
-        return counters.Where(counter => _statements.Contains(counter[0].Split('_')[1]))
+        var statementCount = counters.Where(counter => _statements.Contains(counter[0].Split('_')[1]))
             .Sum(counter => long.Parse(counter[1], CultureInfo.InvariantCulture));
+
+        // The counter of SET cannot tell SET GLOBAL from the settings of each new session.
+        var variables = await session.QueryAsync("SHOW GLOBAL VARIABLES", cancellationToken).ConfigureAwait(false);
+        return statementCount + string.Join('\n', variables.Select(variable => variable[1])).GetHashCode(StringComparison.Ordinal);
     }
 }

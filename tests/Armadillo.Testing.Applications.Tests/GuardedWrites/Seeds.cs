@@ -224,4 +224,21 @@ internal static class Seeds
             return Task.CompletedTask;
         }
     }
+
+    public static class WriteBeforeItsEntry
+    {
+        private static readonly ConcurrentDictionary<string, string> _tokens = [];
+
+        public static Task RunAsync(SetUpClients shop, string own)
+        {
+            if (!_tokens.ContainsKey("admin"))
+            {
+                shop.RunUntraced(Insert("milk"));
+            }
+
+            _tokens.GetOrAdd("admin", _ => shop.Run(Select));
+            shop.Run(Insert(own));
+            return Task.CompletedTask;
+        }
+    }
 }

@@ -1,4 +1,6 @@
+using System.Globalization;
 using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 
@@ -34,6 +36,77 @@ public sealed class WriteCounterTests
             await series.SetUpAsync(() => OnMariaDb.RunAsync(tests.Fixture, own));
 
             await series.RunAsync(async () => Assert.Equal($"ham,milk,{own}", await OnMariaDb.ListAsync(tests.Fixture)));
+        }
+    }
+
+    [Fact]
+    public Task PostgreSQL_counts_a_guarded_setting() => ExpectSettingInLaterClassAsync(
+        new PostgresSpec { Superuser = true, Migrations = [SqlMigration.FromSql(ShopDatabase.Orders)] },
+        "ALTER SYSTEM SET work_mem = 777",
+        "SELECT setting FROM pg_file_settings WHERE name = 'work_mem' AND sourcefile LIKE '%auto.conf'");
+
+    [Fact]
+    public Task MariaDb_counts_a_guarded_setting() =>
+        ExpectSettingInLaterClassAsync(_mariaDb, "SET GLOBAL max_connect_errors = 777", "SELECT @@GLOBAL.max_connect_errors");
+
+    [Fact]
+    public async Task A_long_set_up_does_not_ask_the_server_at_each_request_and_its_lookup_still_shares_nothing()
+    {
+        await using var tests = new TestSeries<RedisFixture>(() => new());
+        var first = new ClassSeries<RedisFixture>(tests, "First", typeof(LongSetUp));
+        var second = new ClassSeries<RedisFixture>(tests, "Second", typeof(LongSetUp));
+
+        await first.SetUpAsync(() => LongSetUp.RunAsync(tests.Fixture));
+        await second.SetUpAsync(() => LongSetUp.RunAsync(tests.Fixture));
+
+        var infoCalls = LongSetUp.Statistics!.Split("cmdstat_info:calls=")[1].Split(',')[0];
+        Assert.InRange(int.Parse(infoCalls, CultureInfo.InvariantCulture), 1, LongSetUp.Writes - 1);
+        await second.RunAsync(async () => Assert.Equal($"{LongSetUp.Writes}", await tests.Fixture.Server.ExecuteAsync("GET", "count")));
+    }
+
+    private static async Task ExpectSettingInLaterClassAsync<TSpec>(TSpec spec, string change, string query)
+        where TSpec : ITopologySpec
+    {
+        await using var tests = new TestSeries<ShopDatabase>(() => new(spec) { VerifyReset = false });
+        foreach (var own in new[] { "rice", "salt" })
+        {
+            var series = new ClassSeries<ShopDatabase>(tests, own, typeof(Setting<TSpec>));
+            await series.SetUpAsync(() => Setting<TSpec>.RunAsync(tests.Fixture, own, change));
+
+            await series.RunAsync(async () => Assert.Equal("777", await tests.Fixture.RunAsync(query)));
+        }
+    }
+
+    /// <summary>The type argument gives each test its own static field.</summary>
+    private static class Setting<T>
+    {
+        private static bool _isChanged;
+
+        public static async Task RunAsync(ShopDatabase fixture, string own, string change)
+        {
+            await fixture.RunAsync(SetUpClients.Insert(own));
+            if (!_isChanged)
+            {
+                await fixture.RunAsync(change);
+                _isChanged = true;
+            }
+        }
+    }
+
+    private static class LongSetUp
+    {
+        public const int Writes = 500;
+
+        public static string? Statistics { get; private set; }
+
+        public static async Task RunAsync(RedisFixture fixture)
+        {
+            for (var write = 0; write < Writes; write++)
+            {
+                await fixture.Server.ExecuteAsync("INCR", "count");
+            }
+
+            Statistics ??= await fixture.Server.ExecuteAsync("INFO", "commandstats");
         }
     }
 

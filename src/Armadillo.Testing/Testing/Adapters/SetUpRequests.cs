@@ -8,6 +8,10 @@ namespace Armadillo.Testing.Adapters;
 /// <summary>Holds the code of a set-up at its requests, to find out what its once-only work has written, and to save that.</summary>
 internal sealed class SetUpRequests(SetUpScope scope) : ITracedRequestObserver
 {
+    /// <summary>Limits what a large seed pays for a guard. The start of guarded work is still noted afterwards.</summary>
+    private const int MaxCountsOutsideOfWork = 100;
+
+    private int _countsOutsideOfWork;
     private int _runningCount;
 
     public bool FollowsCaller => SetUpScope.Current == scope;
@@ -70,7 +74,10 @@ internal sealed class SetUpRequests(SetUpScope scope) : ITracedRequestObserver
     private Sighting Locate(Lazy<List<RunningMethod>> callers) =>
         Work.Starts.Locate(callers, mayRunBesideSetUp: ApplicationThreads.Current is not null);
 
-    private Task CountWritesAsync(Sighting sighting) => sighting is { Starting: [], Uninvolved: [] }
-        ? Task.CompletedTask
-        : SetUpScope.RunOutsideAsync(() => Servers.CountWritesBeforeAsync(sighting));
+    private Task CountWritesAsync(Sighting sighting)
+    {
+        var isNeeded = sighting.Starting.Count > 0
+            || (sighting.Uninvolved.Count > 0 && Interlocked.Increment(ref _countsOutsideOfWork) <= MaxCountsOutsideOfWork);
+        return isNeeded ? SetUpScope.RunOutsideAsync(() => Servers.CountWritesBeforeAsync(sighting)) : Task.CompletedTask;
+    }
 }

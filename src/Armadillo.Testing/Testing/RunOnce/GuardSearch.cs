@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Reflection;
 using System.Reflection.Emit;
 
@@ -95,16 +94,9 @@ internal sealed class GuardSearch(CallGraph calls)
     private static bool RunsWhenRead(FieldInfo field) =>
         FieldGuard.IsDeferred(field.FieldType) && !field.FieldType.IsAssignableTo(typeof(Task));
 
-    /// <summary>
-    /// Work in several parts has no known start, because its first part may write unseen. Code that branches on a collection or a lazy
-    /// value usually just uses its content, so it counts only when it is seen to run.
-    /// </summary>
-    private static GuardField CheckOnly(FieldInfo field, CodeRange range)
-    {
-        var type = field.FieldType;
-        var hasContent = FieldGuard.IsDeferred(type) || (type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable)));
-        return new GuardField(field, ServerEffect.None, range.Method, range.Last) { Range = hasContent ? range : null, OnlyChecks = true };
-    }
+    /// <summary>Work in several parts has no known start, because its first part may write unseen.</summary>
+    private static GuardField CheckOnly(FieldInfo field, MethodBase method, int offset) =>
+        new(field, ServerEffect.None, method, offset) { OnlyChecks = true };
 
     private bool TakesCondition(MethodBase method) =>
         calls.IsUserCode(method) && Array.Exists(method.GetParameters(), parameter => parameter.ParameterType == typeof(bool));
@@ -133,7 +125,7 @@ internal sealed class GuardSearch(CallGraph calls)
                     Range = RunsWhenRead(field) ? null : FindStatement(method, body[index].Offset),
                 });
             case { Callee: { } callee } when TakesCondition(callee) && calls.FindEffect(body[index]) != ServerEffect.None:
-                return GetInputs(method, index).Select(field => CheckOnly(field, FindStatement(method, body[index].Offset)));
+                return GetInputs(method, index).Select(field => CheckOnly(field, method, body[index].Offset));
             default:
                 return [];
         }
@@ -190,7 +182,7 @@ internal sealed class GuardSearch(CallGraph calls)
             }
             else
             {
-                yield return CheckOnly(field, new CodeRange(method, body[block[0]].Offset, body[block[^1]].Offset));
+                yield return CheckOnly(field, method, work[^1].Offset);
             }
         }
     }

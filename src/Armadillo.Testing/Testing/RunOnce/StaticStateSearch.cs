@@ -58,7 +58,7 @@ internal sealed class StaticStateSearch
             .Where(entry => entry.Callee is not null)
             .ToLookup(entry => entry.Callee!, entry => entry.Call);
         var places = methods.SelectMany(_search.Find).ToList();
-        var checks = places.Where(place => place.OnlyChecks).ToLookup(place => place.Field);
+        var checkedElsewhere = places.Where(place => place.OnlyChecks).Select(place => place.Field).ToHashSet();
         foreach (var place in places.Where(place => !place.OnlyChecks))
         {
             foreach (var location in Locate(place, fields, methods))
@@ -67,9 +67,9 @@ internal sealed class StaticStateSearch
                 _guards.TryAdd(location, new FieldGuard(location.Root, location.Path, initialValue) { IsLogin = location.IsLogin });
                 var guard = _guards[location];
                 guard.MayWrite |= place.Work == ServerEffect.MayWrite;
-                if (found.TryAdd(guard, CreateCode()))
+                if (found.TryAdd(guard, CreateCode()) && checkedElsewhere.Contains(place.Field))
                 {
-                    checks[place.Field].ToList().ForEach(check => found[guard].Locator.Add(check.Range, entrances: []));
+                    found[guard].Locator.Add(range: null, entrances: []);
                 }
 
                 found[guard].Add(place, callers);

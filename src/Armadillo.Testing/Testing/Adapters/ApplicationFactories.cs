@@ -31,7 +31,7 @@ internal sealed class ApplicationFactories(FixtureSearch search)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private bool IsStartedByAdapter(object value) => WebApplicationFactories.IsFactory(value)
+    private bool IsStartedByAdapter(object value) => WebApplicationFactories.IsFactory(value) && value is not IFixtureWrapper
         && !value.GetType().IsDefined(typeof(StartOnFirstUseAttribute), inherit: true) && FindFixtures(value).Any();
 
     private void Start(object factory)

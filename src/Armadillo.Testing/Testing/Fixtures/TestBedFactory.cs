@@ -98,7 +98,8 @@ internal static class TestBedFactory
             var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);
             var isHandedOver = needsOwnServers && isSelfContained && options is { Sharing: TopologySharing.Fixture, SharesData: false }
                 && definition is { SharesEqualServers: true, CreatesData: false };
-            if (assemblyRun is null || (options.Sharing != TopologySharing.EqualSpecs && !isHandedOver))
+            var mayBeShared = options.Sharing == TopologySharing.EqualSpecs || isHandedOver;
+            if (assemblyRun is null || !mayBeShared || definition.Fixture is IFixtureWrapper)
             {
                 return (testBed, null);
             }

@@ -46,6 +46,7 @@ namespace Armadillo.Testing;
 public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposable, IDisposable
     where TSpec : ITopologySpec, new()
 {
+    private readonly ITopologyFixture? _wrapper;
     private Dictionary<Action<string>, IDisposable> _forwards;
     private FixtureAccess _access;
     private FixtureResets _resets;
@@ -54,7 +55,15 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     /// <summary>Creates the fixture. The topology starts with the first test that needs it.</summary>
     protected TopologyFixture()
+        : this(wrapper: null)
     {
+        // Last, because other threads can find the fixture from now on.
+        _access.Host.Register();
+    }
+
+    private protected TopologyFixture(IFixtureWrapper? wrapper)
+    {
+        _wrapper = wrapper;
         ThreadPoolMinimum.Raise();
         ApplicationHosts.Observe();
         Initialize();
@@ -163,6 +172,11 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     bool ITopologyFixture.HasGivenAddress => _access.HasGivenAddress;
 
+    private protected FixtureAccess Access => _access;
+
+    /// <summary>The object that tests and adapters know.</summary>
+    private ITopologyFixture Outermost => _wrapper ?? this;
+
     /// <summary>
     /// Starts the servers and waits until they are ready. Call this for a fixture in a static field or in a field of your own fixture. The
     /// servers are not shared with equal fixtures, and run until the fixture is disposed. With <see cref="BaselineApplication"/>, an equal
@@ -171,7 +185,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// <param name="cancellationToken">Cancels the wait. Dispose the fixture afterwards.</param>
     /// <exception cref="TopologyStartException">The start failed; nothing is left running, and the logs are kept.</exception>
     public Task StartAsync(CancellationToken cancellationToken = default) =>
-        FixtureStarts.Interceptor?.Invoke(this, cancellationToken) ?? _resets.StartAsync(cancellationToken);
+        FixtureStarts.Interceptor?.Invoke(Outermost, cancellationToken) ?? _resets.StartAsync(cancellationToken);
 
     /// <summary>
     /// Captures the current state of the servers as the baseline that each reset restores. Call this method after an application in the
@@ -227,7 +241,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         var servers = _access.Use(usesServers: true).Services.GetService<KitServers<TServer>>();
         if (servers is null)
         {
-            throw new InvalidOperationException($"No server of {GetType().Name} is a {typeof(TServer).Name}.");
+            throw new InvalidOperationException($"No server of {Outermost.GetType().Name} is a {typeof(TServer).Name}.");
         }
 
         return name is null ? servers.Only : servers[name];
@@ -302,6 +316,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     {
         var copy = (TopologyFixture<TSpec>)MemberwiseClone();
         copy.Initialize();
+        copy._access.Host.Register();
         return copy;
     }
 
@@ -350,7 +365,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         _forwards = [];
         _access = new FixtureAccess(new FixtureDefinition
         {
-            Fixture = this,
+            Fixture = Outermost,
             GetBaselineApplication = () => ApplicationSource.Choose(BaselineApplication, BaselineApplicationAsync),
             GetTestsShareData = () => TestsShareData,
             SharesEqualServers = TSpec.SharesEqualServers,
@@ -373,10 +388,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             CreateSpec = CreateConfiguredSpec,
             OnStartedAsync = onStartedAsync,
         });
-        _resets = new FixtureResets(_access, this);
-
-        // Last, because other threads can find the fixture from now on.
-        _access.Host.Register();
+        _resets = new FixtureResets(_access, Outermost);
     }
 
     private ITopologySpec CreateConfiguredSpec(IServiceProvider services)

@@ -21,8 +21,9 @@ namespace Armadillo.Testing;
 public sealed class TopologyTestsAttribute : TestClassAttribute
 {
     /// <summary>Runs when MSTest reads the first of these attributes, and so before any set-up method.</summary>
-    static TopologyTestsAttribute() => SetUpScope.DefaultFinder = static () => ClassSetUpMethods.FindScope(
-        ArmadilloTestsAttribute.Runs, static method => method.IsDefined(typeof(ClassInitializeAttribute), false));
+    static TopologyTestsAttribute() => SetUpScope.DefaultFinder = static () => ArmadilloTestsAttribute.Runs.FindScope(RunningClass.Find())
+        ?? ClassSetUpMethods.FindScope(
+            ArmadilloTestsAttribute.Runs, static method => method.IsDefined(typeof(ClassInitializeAttribute), false));
 
     /// <inheritdoc/>
     public override TestMethodAttribute? GetTestMethodAttribute(TestMethodAttribute testMethodAttribute)

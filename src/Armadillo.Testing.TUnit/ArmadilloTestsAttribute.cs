@@ -29,5 +29,9 @@ public sealed class ArmadilloTestsAttribute() : ClassConstructorAttribute(typeof
     public Type? Services { get; set; }
 
     /// <summary>The runs of all test assemblies.</summary>
-    internal static AssemblyRuns Runs { get; } = new(Console.WriteLine, static assembly => assembly.GetCustomAttribute<ArmadilloTestsAttribute>()?.Services);
+    internal static AssemblyRuns Runs { get; } =
+        new(Console.WriteLine, static assembly => assembly.GetCustomAttribute<ArmadilloTestsAttribute>()?.Services)
+        {
+            SetUpsFollowConstructors = true,
+        };
 }

@@ -15,8 +15,9 @@ internal sealed class ScopedClassConstructor
     : IClassConstructor, ITestRegisteredEventReceiver, ITestStartEventReceiver, ITestEndEventReceiver, ILastTestInAssemblyEventReceiver
 {
     /// <summary>Runs when TUnit registers the tests, and so before any hook of a class.</summary>
-    static ScopedClassConstructor() => SetUpScope.DefaultFinder = static () => ClassSetUpMethods.FindScope(
-        ArmadilloTestsAttribute.Runs, static method => method.GetCustomAttributesData().Any(IsBeforeClass));
+    static ScopedClassConstructor() => SetUpScope.DefaultFinder = static () =>
+        ArmadilloTestsAttribute.Runs.FindScope(ClassHookContext.Current?.ClassType)
+        ?? ClassSetUpMethods.FindScope(ArmadilloTestsAttribute.Runs, static method => method.GetCustomAttributesData().Any(IsBeforeClass));
 
     /// <summary>After all attributes and hooks of the user.</summary>
     public int Order => int.MaxValue;

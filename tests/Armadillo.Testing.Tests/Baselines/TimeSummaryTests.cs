@@ -1,5 +1,5 @@
+using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
-using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Tests.Baselines;
 

@@ -1,4 +1,4 @@
-using Armadillo.Testing.RunOnce;
+using Armadillo.Testing.Inference;
 
 namespace Armadillo.Testing.Tests.RunOnce;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -33,7 +32,7 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
     /// </summary>
     public static void OnAddressRead()
     {
-        if (FindWatchers() is [_, ..] found && Array.Exists(new StackTrace().GetFrames(), IsStartOfFactory))
+        if (FindWatchers().FindAll(watcher => watcher.IsFactoryCalling) is [_, ..] found)
         {
             CallAsync(found, static watcher => watcher.OnStartingAsync()).GetAwaiter().GetResult();
         }
@@ -88,9 +87,6 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
 
     private static List<IStartupWatcher> FindWatchers() =>
         [.. _allWatchers.Where(watcher => HookBoundary.Get(Purpose, () => watcher.WatchesCaller, fallback: false))];
-
-    private static bool IsStartOfFactory(System.Diagnostics.StackFrame frame) =>
-        frame.GetMethod()?.DeclaringType?.Name == "WebApplicationFactory`1";
 
     /// <summary>On the thread pool, because the caller may block in the synchronization context of a test framework.</summary>
     private static Task CallAsync(List<IStartupWatcher> watchers, Func<IStartupWatcher, Task> callAsync) => Task.Run(async () =>

@@ -8,6 +8,9 @@ internal interface IStartupWatcher
     /// <summary>Whether it is interested in an application that the calling code starts.</summary>
     bool WatchesCaller { get; }
 
+    /// <summary>Whether it takes the calling code for a <c>WebApplicationFactory</c> that is about to run its application.</summary>
+    bool IsFactoryCalling => false;
+
     /// <summary>Called as early as a startup can be noticed, and possibly more than once.</summary>
     Task OnStartingAsync();
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Armadillo.Testing.Ownership;
 using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing;
@@ -158,6 +159,12 @@ public sealed class TestOptions
     /// for work that runs once.
     /// </summary>
     public ClassSetUpMode ClassSetUps { get; set; }
+
+    /// <summary>
+    /// Whether the library reads fields, stacks and compiled code to find out what test classes share. It applies to the whole run, so set
+    /// it in the configuration. Default: on; the templates turn it off.
+    /// </summary>
+    public InferenceMode Inference { get; set; }
 
     /// <summary>
     /// The maximum growth in a server's file descriptors during a test, 0 or more. A test that exceeds the limit fails, because the server

@@ -27,6 +27,9 @@ internal sealed class Fingerprint
     /// <inheritdoc cref="OfSpec"/>
     public static Fingerprint OfObject(string name, object? value) => new(FingerprintWriter.Write(name, value, isSpec: false));
 
+    /// <summary>Describes an object without its owner, to which it may refer.</summary>
+    public static Fingerprint OfPart(object owner, object? value) => new(FingerprintWriter.Write("", value, isSpec: false, owner));
+
     /// <summary>Returns whether two specs, or parts of specs, are provably the same.</summary>
     public static bool AreEqual(object? one, object? other) =>
         ReferenceEquals(one, other) || (one is not null && other is not null && OfSpec("", one).Matches(OfSpec("", other)));

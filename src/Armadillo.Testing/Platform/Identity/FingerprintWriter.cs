@@ -23,9 +23,15 @@ internal sealed class FingerprintWriter
     /// <param name="name">Name of the value in messages.</param>
     /// <param name="value">The value.</param>
     /// <param name="isSpec">Whether the types of collections and the order of keys mean nothing, except in what code has captured.</param>
-    public static IReadOnlyList<FingerprintPart> Write(string name, object? value, bool isSpec)
+    /// <param name="container">An object that is not taken apart; null for none.</param>
+    public static IReadOnlyList<FingerprintPart> Write(string name, object? value, bool isSpec, object? container = null)
     {
         var writer = new FingerprintWriter();
+        if (container is not null)
+        {
+            writer._ancestors.Add(container);
+        }
+
         try
         {
             writer.Add(name, value, isSpec);

@@ -14,6 +14,7 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
 
     private readonly ConcurrentQueue<ServerRequest> _requests = [];
     private ActivityListener? _listener;
+    private IDisposable? _httpWatch;
 
     /// <summary>The requests, in the order in which they completed.</summary>
     public IReadOnlyList<ServerRequest> Requests => [.. _requests];
@@ -21,19 +22,21 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     /// <summary>Records until it is disposed.</summary>
     public void Start()
     {
-        RequestCredentials.Observe();
+        _httpWatch = HttpRequestWatch.Add(address => FindInstance(address.Host, address.Port) is not null, Add);
         _listener = new ActivityListener
         {
-            ShouldListenTo = source => source.Name is "System.Net.Http" or "Npgsql",
-
-            // "Recorded", because a server under test may adopt the sampling decision of its caller.
+            ShouldListenTo = source => source.Name is "Npgsql",
             Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = Add,
         };
         HookBoundary.Listen("add a request to its log", _listener);
     }
 
-    public void Dispose() => _listener?.Dispose();
+    public void Dispose()
+    {
+        _listener?.Dispose();
+        _httpWatch?.Dispose();
+    }
 
     private void Add(Activity activity)
     {
@@ -69,7 +72,7 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
             text.Length > MaxTextLength ? $"{text[..MaxTextLength]} ..." : text,
             activity.GetTagItem("http.response.status_code") switch
             {
-                401 => $"401, sent {RequestCredentials.Describe(activity)}",
+                401 => $"401, sent {HttpRequestWatch.DescribeCredentials(activity)}",
                 var status => status?.ToString() ?? error ?? "ok",
             },
             error is not null || activity.Status == ActivityStatusCode.Error)
@@ -101,45 +104,4 @@ internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, str
     /// <summary>Whether this library has sent it for its own purposes, for example as a health check.</summary>
     [JsonIgnore]
     public bool IsOwn { get; init; }
-}
-
-/// <summary>Remembers how each HTTP request of this process authenticates, which its activity does not say.</summary>
-internal static class RequestCredentials
-{
-    private const string Purpose = "note how a request authenticates";
-    private const string RequestEvent = "System.Net.Http.HttpRequestOut";
-    private const string Property = "armadillo.credentials";
-
-    private static readonly Lazy<IDisposable> _subscription =
-        new(static () => DiagnosticListener.AllListeners.Subscribe(HookBoundary.Observe<DiagnosticListener>(Purpose, Listen)));
-
-    /// <summary>Starts with the first call; later ones do nothing.</summary>
-    public static void Observe() => _ = _subscription.Value;
-
-    /// <summary>Returns for example <c>with a bearer token</c>.</summary>
-    public static string Describe(Activity activity) => activity.GetCustomProperty(Property) switch
-    {
-        "bearer" => "with a bearer token",
-        "basic" => "with user and password",
-        string scheme => $"with credentials of the kind {scheme}",
-        _ => "without credentials",
-    };
-
-    private static void Listen(DiagnosticListener listener)
-    {
-        if (listener.Name == "HttpHandlerDiagnosticListener")
-        {
-            var observer = HookBoundary.Observe<KeyValuePair<string, object?>>(Purpose, Remember);
-            listener.Subscribe(observer, static (name, _, _) => name is RequestEvent or RequestEvent + ".Start");
-        }
-    }
-
-    private static void Remember(KeyValuePair<string, object?> started)
-    {
-        var request = started.Value?.GetType().GetProperty("Request")?.GetValue(started.Value) as HttpRequestMessage;
-        if (Activity.Current is { } activity && request?.Headers.Authorization is { } credentials)
-        {
-            activity.SetCustomProperty(Property, credentials.Scheme.ToLowerInvariant());
-        }
-    }
 }

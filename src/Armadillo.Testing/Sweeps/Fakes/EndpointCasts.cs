@@ -1,5 +1,5 @@
 using System.Reflection;
-using Armadillo.Testing.RunOnce;
+using Armadillo.Testing.CompiledCode;
 
 namespace Armadillo.Testing.Sweeps;
 

@@ -1,6 +1,7 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Idle;
+using Armadillo.Testing.Ownership;
 
 namespace Armadillo.Testing.Sweeps;
 

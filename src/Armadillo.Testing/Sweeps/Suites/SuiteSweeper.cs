@@ -6,6 +6,7 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Sweeps.Suites;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.Configuration;
@@ -187,7 +188,9 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         }
 
         // The application may read its connection string only when a request needs it.
-        var candidates = tests.Count == 1 ? tests : tests.FindAll(test => test.Requests.Leases[0].HostSearch?.FindsFromClass(host) == true);
+        var candidates = tests.Count == 1
+            ? tests
+            : tests.FindAll(test => test.Requests.Leases[0].SharedApplications?.FindsFromClass(host) == true);
         return candidates is [var only] ? only : null;
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Reflection;
+using Armadillo.Testing.Ownership;
 
 namespace Armadillo.Testing.Adapters;
 
@@ -11,6 +12,13 @@ namespace Armadillo.Testing.Adapters;
 public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Type?> getServicesType)
 {
     private readonly ConcurrentDictionary<Assembly, Lazy<AssemblyRun>> _runs = new();
+
+    /// <summary>Whether the framework runs the set-up of a class after the constructor of its first test. Default: false.</summary>
+    public bool SetUpsFollowConstructors { get; init; }
+
+    /// <summary>Returns the scope of a class; <see langword="null"/> in a suite that relies on inference alone.</summary>
+    /// <param name="testClass">The class that the framework is running; <see langword="null"/> when it names none.</param>
+    public SetUpScope? FindScope(Type? testClass) => testClass is null ? null : Get(testClass.Assembly).SetUps.FindDeclared(testClass);
 
     /// <summary>The run of an assembly.</summary>
     /// <param name="assembly">The assembly.</param>
@@ -32,6 +40,8 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
     private AssemblyRun Begin(Assembly assembly)
     {
         var run = new AssemblyRun(writeProgress, getServicesType(assembly)) { CanSweepSuite = false };
+        run.SetUps.AreCreatedOnDemand = true;
+        run.SetUps.FollowConstructors = SetUpsFollowConstructors;
         EarlyFixtures.MoveTo(run);
         return run;
     }

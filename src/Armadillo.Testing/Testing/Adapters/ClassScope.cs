@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Reflection;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Ownership;
 
 namespace Armadillo.Testing.Adapters;
 
@@ -48,10 +49,11 @@ public sealed class ClassScope
         {
             // Started in parallel, then awaited.
             var startTasks = TestClasses.GetConstructorParameters(testClass)
-                .Zip(arguments, (parameter, argument) => argument is Missing && TestClasses.IsFixture(parameter.ParameterType) ? startedFixtures.StartAsync(parameter.ParameterType) : null)
+                .Select(parameter => parameter.ParameterType)
+                .Zip(arguments, (type, argument) => argument is Missing && TestClasses.IsFixture(type) ? StartAsync(type) : null)
                 .ToList();
             var typeArguments = testClass.GenericTypeArguments.Where(type => TestClasses.IsFixture(type) && !arguments.Any(type.IsInstanceOfType))
-                .Select(type => startedFixtures.StartAsync(type)).ToList();
+                .Select(StartAsync).ToList();
             await Task.WhenAll([.. startTasks.OfType<Task>(), .. typeArguments]).ConfigureAwait(false);
             List<object?> completeArguments = [.. arguments.Zip(startTasks, (argument, start) => start is null ? argument : start.GetAwaiter().GetResult())];
             List<ITopologyFixture> fixtures = [.. completeArguments.OfType<ITopologyFixture>().Concat(await Task.WhenAll(typeArguments).ConfigureAwait(false)).Distinct()];
@@ -65,6 +67,10 @@ public sealed class ClassScope
             await (classFixtures?.StopAsync(new Problems()) ?? Task.CompletedTask).ConfigureAwait(false);
             throw;
         }
+
+        Task<ITopologyFixture> StartAsync(Type type) => AssemblyWideFixtures.ListTypes(testClass.Assembly).Contains(type)
+            ? assemblyRun.OwnFixtures.StartAsync(type)
+            : startedFixtures.StartAsync(type);
     }
 
     /// <summary>Returns the arguments for an instance that serves all tests of the class. Scoped services live as long as the class.</summary>

@@ -14,6 +14,9 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
     private TopologyBaseline? _active;
     private volatile bool _mayHaveChanged;
 
+    /// <summary>Implements <see cref="TestOptions.BaselineAfterStartup"/>; null without that option.</summary>
+    public Func<TopologyBaseline, IStartupPolicy>? CreateStartupPolicy { get; set; }
+
     public bool HasKit(TopologySpec spec) => kits.Any(kit => kit.AppliesTo(spec));
 
     /// <summary>Whether a kit or a spec asks for a reset.</summary>
@@ -27,7 +30,7 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
         if (_ofFixture?.Topology != topology)
         {
             Dispose();
-            _ofFixture = TopologyBaseline.Create(new BaselineFactory(topology, kits, options.Value));
+            _ofFixture = TopologyBaseline.Create(new BaselineFactory(topology, kits, options.Value), CreateStartupPolicy);
         }
 
         return _ofFixture;

@@ -10,27 +10,16 @@ internal sealed class ChangeWatch(TopologyBaseline baseline)
 
     public TopologyBaseline Baseline => baseline;
 
-    /// <summary>Begins to watch servers that are at a baseline.</summary>
-    public static async Task<ChangeWatch> BeginAsync(TopologyBaseline baseline, CancellationToken cancellationToken)
-    {
-        var watch = new ChangeWatch(baseline);
-        foreach (var server in baseline.Captured.Intersect(baseline.KitServers))
-        {
-            try
-            {
-                if (await server.HasChangedAsync(cancellationToken).ConfigureAwait(false) is null)
-                {
-                    watch._dumps[server] = new BaselineDump(await server.DumpAsync(cancellationToken).ConfigureAwait(false));
-                }
-            }
-            catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
-            {
-                // For example, the dump tool is not installed. The server then counts as possibly changed.
-            }
-        }
+    /// <summary>Whether it compares a server with a dump, and so misses what had changed there before it began.</summary>
+    public bool UsesDumps => _dumps.Count > 0;
 
-        return watch;
-    }
+    /// <summary>Begins to watch servers that are at a baseline.</summary>
+    public static Task<ChangeWatch> BeginAsync(TopologyBaseline baseline, CancellationToken cancellationToken) =>
+        BeginAsync(baseline, needsDump: static hasChanged => hasChanged is null, cancellationToken);
+
+    /// <summary>Begins to watch servers that may have left their baseline already.</summary>
+    public static Task<ChangeWatch> BeginFromPresentAsync(TopologyBaseline baseline, CancellationToken cancellationToken) =>
+        BeginAsync(baseline, needsDump: static hasChanged => hasChanged is not false, cancellationToken);
 
     /// <summary>Returns the servers that have changed or may have. Nothing is known about those that a callback resets.</summary>
     public async Task<List<ServerChange>> FindChangesAsync(CancellationToken cancellationToken)
@@ -46,6 +35,28 @@ internal sealed class ChangeWatch(TopologyBaseline baseline)
         }
 
         return changes;
+    }
+
+    private static async Task<ChangeWatch> BeginAsync(
+        TopologyBaseline baseline, Func<bool?, bool> needsDump, CancellationToken cancellationToken)
+    {
+        var watch = new ChangeWatch(baseline);
+        foreach (var server in baseline.Captured.Intersect(baseline.KitServers))
+        {
+            try
+            {
+                if (needsDump(await server.HasChangedAsync(cancellationToken).ConfigureAwait(false)))
+                {
+                    watch._dumps[server] = new BaselineDump(await server.DumpAsync(cancellationToken).ConfigureAwait(false));
+                }
+            }
+            catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
+            {
+                // For example, the dump tool is not installed. The server then counts as possibly changed.
+            }
+        }
+
+        return watch;
     }
 
     private async Task<bool?> HasChangedAsync(ServerBaseline server, CancellationToken cancellationToken)

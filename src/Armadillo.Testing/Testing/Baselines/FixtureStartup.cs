@@ -10,7 +10,7 @@ internal sealed class FixtureStartup(TopologyBaseline baseline) : IStartupPolicy
     /// <summary>The class of SQLSTATE for a violated constraint, in the SQL standard.</summary>
     private const string ConstraintViolation = "23";
 
-    private HostSearch? _search;
+    private ISharedApplications? _search;
     private long _testTimestamp;
 
     public bool ComparesData => true;

@@ -8,8 +8,8 @@ internal sealed class StartupOwner
     /// <summary>The name of the test; null for the tests that run without an adapter.</summary>
     public string? Test { get; init; }
 
-    /// <summary>Finds the applications that the test shares with others; null without an adapter.</summary>
-    public HostSearch? Search { get; init; }
+    /// <summary>Finds the applications that the test shares with others; null without an adapter or without inference.</summary>
+    public ISharedApplications? Search { get; init; }
 
     public required Action<string> Report { get; init; }
 

@@ -53,6 +53,8 @@ internal sealed class TopologyBaseline
     /// <summary>Whether the data stays as the tests leave it. Nothing is stored then, and a reset only restarts applications.</summary>
     public bool KeepsData { get; set; }
 
+    public BaselineContent Content { get; set; } = new(new object(), BaselineContent.NoWorks);
+
     public TopologyReset Reset { get; }
 
     public IStartupPolicy Startup { get; private set; } = new NoStartupPolicy();
@@ -70,12 +72,12 @@ internal sealed class TopologyBaseline
     private bool DetectsChanges => !KeepsData && HasOnlyOwnKitServers && Startup.ComparesData;
 
     /// <summary>Creates the baseline of a fixture. Nothing is captured yet.</summary>
-    public static TopologyBaseline Create(BaselineFactory factory)
+    public static TopologyBaseline Create(BaselineFactory factory, Func<TopologyBaseline, IStartupPolicy>? createStartupPolicy)
     {
         var baseline = new TopologyBaseline(factory, factory.CreateForAllServers());
-        if (factory.Options.BaselineAfterStartup && baseline is { HasOnlyOwnKitServers: true, KeepsData: false })
+        if (createStartupPolicy is not null && baseline is { HasOnlyOwnKitServers: true, KeepsData: false })
         {
-            baseline.Startup = new StartupBaseline(baseline);
+            baseline.Startup = createStartupPolicy(baseline);
         }
 
         return baseline;
@@ -90,6 +92,7 @@ internal sealed class TopologyBaseline
         servers.RemoveAll(server => borrowed.Exists(other => other.Instance == server.Instance));
         servers.ForEach(server => server.Generation = generation);
         var sibling = new TopologyBaseline(_factory, [.. servers, .. borrowed]);
+        sibling.Content = Content.WithUnknownChange();
         sibling.Startup = Startup.CopyFor(sibling);
         sibling._borrowed.UnionWith(borrowed);
         sibling._captured.UnionWith(borrowed.Where(_captured.Contains));
@@ -154,6 +157,7 @@ internal sealed class TopologyBaseline
     public void Discard()
     {
         _captured.Clear();
+        Content = Content.WithUnknownChange();
         State = BaselineState.Missing;
         HasOnlyFixtureData = false;
     }

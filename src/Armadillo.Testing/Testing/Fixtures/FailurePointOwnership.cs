@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.TestLifetime.SetUps;
+using Armadillo.Testing.Ownership;
 
 namespace Armadillo.Testing.Kits;
 

@@ -2,9 +2,9 @@ using System.Diagnostics;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
-using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Fixtures;
 
@@ -38,20 +38,38 @@ internal sealed class FixtureAccess
     {
         _definition = definition;
         Host = new FixtureHost(definition);
+        Declarations = new FixtureDeclarations(definition, Host);
+        if (AssemblyWideFixtures.IsCreating)
+        {
+            return;
+        }
+
         var test = TestScope.Find(AssemblyRun.Current);
         var scope = test is null ? SetUpScope.Current : null;
-        if (SharedInitialization.MayBeRunning)
+        if (Assumptions.MayBeInitializing)
         {
-            _staticOwner = SharedInitialization.Find()?.Owner;
+            _staticOwner = Assumptions.FindInitialization()?.Owner;
+            return;
         }
-        else
+
+        _owningTest = test;
+        if (scope?.Declares(definition.Fixture.GetType()) is true)
         {
-            _owningTest = test;
+            Declarations.Owners.Add(scope);
+            _owningScope = scope;
+        }
+        else if (scope is { Run.RequiresDeclarations: false })
+        {
+            // Only the inference has ruled out that a static initializer is calling.
             _owningScope = scope;
         }
     }
 
     public FixtureHost Host { get; }
+
+    public FixtureDeclarations Declarations { get; }
+
+    public Assumptions Assumptions => Declarations.Run?.Assumptions ?? Assumptions.Default;
 
     public bool AreServersUsed => _areServersUsed;
 
@@ -105,6 +123,7 @@ internal sealed class FixtureAccess
         }
 
         Host.Register();
+        Declarations.ThrowIfUndeclared();
         if (usesServers)
         {
             NoteServersUsed();
@@ -220,7 +239,7 @@ internal sealed class FixtureAccess
         }
 
         var caller = isFirst ? FindCallingScope() : null;
-        (Host.AssemblyRun ?? caller?.Run)?.SetUps.AddStaticFixture(_definition.Fixture, _staticOwner);
+        (Host.AssemblyRun ?? caller?.Run)?.Observer.OnStaticFixtureUsed(_definition.Fixture, _staticOwner);
         if (!isInSetUp && caller is { IsClass: true })
         {
             // A static initializer has started it, and the set-up goes on with an address that the library does not see.
@@ -232,7 +251,7 @@ internal sealed class FixtureAccess
     {
         var scope = FindCallingScope();
         var wouldTakeServers = scope is not null && !IsPrivateTo(scope) && scope.SetUp.Servers.Find(testBed) is not { IsOpen: true };
-        if (wouldTakeServers && SharedInitialization.Find() is not null)
+        if (wouldTakeServers && Assumptions.FindInitialization() is not null)
         {
             scope = null;
         }

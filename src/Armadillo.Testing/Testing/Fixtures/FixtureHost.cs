@@ -3,6 +3,7 @@ using System.Transactions;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Fixtures;
@@ -30,6 +31,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly AsyncLocal<bool> _isCallerStarting = new();
+    private readonly AsyncLocal<bool> _isCallerPreparing = new();
     private volatile FixtureState _state;
     private Task _start = Task.CompletedTask;
     private TestBed? _testBed;
@@ -54,6 +56,8 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     /// <summary>Whether the calling code belongs to the start, as <c>Configure</c> and <c>OnStartedAsync</c> do.</summary>
     public bool IsCallerStarting => _isCallerStarting.Value;
 
+    /// <summary>Whether the calling code belongs to the start, or creates the data of a fresh topology.</summary>
+    public bool IsCallerPreparing => IsCallerStarting || _isCallerPreparing.Value;
     /// <summary>
     /// Makes the fixture known to the current run. Static fields and test data may create fixtures before the run begins.
     /// </summary>
@@ -127,8 +131,12 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             // A test may be the first to use the fixture, inside a transaction that migrations and seeds must not join.
             using var noTransaction = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
             var testBed = await StartServersAsync(needsOwnServers).ConfigureAwait(false);
-            Volatile.Write(ref _testBed, testBed);
             await CreateDataAsync(testBed).ConfigureAwait(false);
+            if (!testBed.Preparations.Serves(definition.Fixture))
+            {
+                await StartUnsharedAsync(testBed).ConfigureAwait(false);
+            }
+
             outcome = FixtureState.Running;
         }
         finally
@@ -170,6 +178,17 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         return candidate;
     }
 
+    private async Task StartUnsharedAsync(TestBed shared)
+    {
+        AssemblyRun!.WriteProgress($"[{shared.Topology.Name}] not shared: {definition.Name}.OnStartedAsync changes the fixture itself");
+        Volatile.Write(ref _testBed, null);
+        _sharedTestBeds = null;
+        await AssemblyRun.SharedTestBeds.ReturnAsync(shared).ConfigureAwait(false);
+        var (testBed, _) = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers: true);
+        await testBed.StartOrDisposeAsync(_stopping.Token).ConfigureAwait(false);
+        await CreateDataAsync(testBed).ConfigureAwait(false);
+    }
+
     private void CheckWithoutAdapter(TestOptions options)
     {
         var assemblies = AssemblyAttributeCheck.FindTestAssemblies().Where(assembly => !AssemblyAttributeCheck.HasLateRun(assembly));
@@ -183,6 +202,8 @@ internal sealed class FixtureHost(FixtureDefinition definition)
 
     private async Task CreateDataAsync(TestBed testBed)
     {
+        Volatile.Write(ref _testBed, testBed);
+
         // What a class creates may depend on its constructor or on what it overrides, so each class creates its own.
         var dataKey = definition.CreatesData ? definition.Fixture.GetType() : typeof(FixtureHost);
         if (definition.CreatesData || definition.GetBaselineApplication() is not null)
@@ -192,8 +213,11 @@ internal sealed class FixtureHost(FixtureDefinition definition)
 
         try
         {
-            await testBed.CreateDataAsync(definition.Fixture, dataKey, token => PrepareAsync(testBed, token), _stopping.Token)
-                .ConfigureAwait(false);
+            var preparation = new Preparation(definition.Fixture, dataKey, token => PrepareAsync(testBed, token))
+            {
+                IsRecorded = definition.CreatesData && SharesServers,
+            };
+            await testBed.CreateDataAsync(preparation, _stopping.Token).ConfigureAwait(false);
         }
         catch
         {
@@ -207,6 +231,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
 
     private async Task PrepareAsync(TestBed testBed, CancellationToken cancellationToken)
     {
+        _isCallerPreparing.Value = true;
         ResourceOwner.ForFixture().Enter();
         if (definition.GetBaselineApplication() is { } application)
         {

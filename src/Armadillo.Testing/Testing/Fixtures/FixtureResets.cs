@@ -1,6 +1,7 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
 using Armadillo.Testing.TestLifetime.Steps;
@@ -18,7 +19,25 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
 
     private string Name => fixture.GetType().Name;
 
-    public Task StartAsync(CancellationToken cancellationToken) => StartAsync(FindCallingScope(), cancellationToken);
+    /// <summary>Whether code has asked for a reset, which is all that shows of tests without an adapter.</summary>
+    public bool HasReset { get; private set; }
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (!access.Declarations.TryAddCaller())
+        {
+            access.Declarations.Owners.AddRun();
+        }
+
+        return StartAsync(FindCallingScope(), cancellationToken);
+    }
+
+    /// <summary>Adds the present state to the baseline of the fixture, which stays provisional if it is.</summary>
+    public async Task UpdateBaselineAsync(CancellationToken cancellationToken)
+    {
+        var (_, resets) = await StartOwnServersAsync(cancellationToken).ConfigureAwait(false);
+        await resets.UpdateAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Starts a fixture that serves the whole assembly.</summary>
     public async Task StartForAssemblyAsync()
@@ -27,7 +46,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
         if (access.AreServersUsed && _resets is null)
         {
             // OnStartedAsync may have published an address, for tests that call ResetAsync.
-            await StartAsync(CancellationToken.None).ConfigureAwait(false);
+            await StartAsync(FindCallingScope(), CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -75,6 +94,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
                 + "Call StartAsync or CaptureBaselineAsync before the first test.");
         }
 
+        HasReset = true;
         resets.KeepBaseline();
         access.NoteServersUsed();
         access.NoteRequestedReset();
@@ -140,7 +160,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
     private SetUpScope? FindCallingScope()
     {
         var scope = access.FindCallingScope();
-        if (scope is null || access.IsCreatedBy(scope) || SharedInitialization.Find() is not { } initialization)
+        if (scope is null || access.IsCreatedBy(scope) || access.Assumptions.FindInitialization() is not { } initialization)
         {
             return scope;
         }
@@ -203,6 +223,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
                 $"{Name} is starting. What OnStartedAsync creates is part of the baseline without a further call.");
         }
 
+        access.Declarations.TryAddCaller();
         await access.Host.StartAsync(needsOwnServers: true).WaitAsync(cancellationToken).ConfigureAwait(false);
         var testBed = access.GetTestBed();
         return (testBed, LazyInitializer.EnsureInitialized(ref _resets, () => new RequestedResets(testBed, Name)));

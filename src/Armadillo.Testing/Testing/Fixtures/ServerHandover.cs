@@ -2,8 +2,8 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
-using Armadillo.Testing.TestLifetime.SetUps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;

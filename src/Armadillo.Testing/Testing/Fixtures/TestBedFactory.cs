@@ -1,6 +1,7 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -94,6 +95,7 @@ internal static class TestBedFactory
                 Summary = assemblyRun?.TimeSummary,
                 OnStarted = FailurePointOwnership.ApplyToRequestPoints,
             };
+            ApplyAssumptions(testBed, assemblyRun);
             var application = definition.GetBaselineApplication()?.Code;
             var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);
             var isHandedOver = needsOwnServers && isSelfContained && options is { Sharing: TopologySharing.Fixture, SharesData: false }
@@ -118,6 +120,30 @@ internal static class TestBedFactory
             services.Dispose();
             throw;
         }
+    }
+
+    private static void ApplyAssumptions(TestBed testBed, AssemblyRun? assemblyRun)
+    {
+        if (assemblyRun is { RequiresDeclarations: false } && testBed.Options.Inference == InferenceMode.Off)
+        {
+            throw new InvalidOperationException($"Tests:Inference is a setting of the whole run, so {testBed.FixtureName} cannot set it. "
+                + """Write { "Tests": { "Inference": "Off" } } in armadillo.json.""");
+        }
+
+        var assumptions = assemblyRun?.Assumptions ?? Assumptions.For(testBed.Options);
+        testBed.Preparations.Recorder = assumptions.CreatePreparationRecorder();
+        if (!testBed.Options.BaselineAfterStartup)
+        {
+            return;
+        }
+
+        if (assumptions.CreateStartupPolicy is null)
+        {
+            throw new InvalidOperationException(
+                $"{nameof(TestOptions.BaselineAfterStartup)} has no effect, because Tests:Inference is Off. {StartupAdvice.Replacement}");
+        }
+
+        testBed.Services.GetRequiredService<BaselineStore>().CreateStartupPolicy = assumptions.CreateStartupPolicy;
     }
 
     /// <summary>The options exist before the spec does, and do not show whether their value is the default or a choice.</summary>

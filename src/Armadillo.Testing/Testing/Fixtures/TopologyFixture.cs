@@ -7,6 +7,7 @@ using Armadillo.Testing.Fixtures;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -17,22 +18,10 @@ namespace Armadillo.Testing;
 /// topology starts before the first test that needs it, or at its first use, and stops when the fixture is disposed.
 /// </summary>
 /// <remarks>
-/// <para>A test gets isolation, cleanup and reports in each of these cases:</para>
-/// <list type="table">
-/// <listheader><term>The fixture is</term> <description>The test is tied to it</description></listheader>
-/// <item><term>a constructor parameter, or declared for its class or collection</term> <description>from its start</description></item>
-/// <item>
-/// <term>in an instance field, static field or collection of a class fixture, or in a static field of the test class</term>
-/// <description>from its start, if the fixture is running</description>
-/// </item>
-/// <item>
-/// <term>anywhere else, such as in a static class or in the assembly's setup</term> <description>from its first use of the fixture; later
-/// tests of the class from their start</description>
-/// </item>
-/// </list>
 /// <para>
-/// Tests of the last kind run one at a time, because they could otherwise wait for each other's fixtures. A test that only takes isolated
-/// resources from a fixture does not get exclusive access.
+/// A test gets isolation, cleanup and reports if it declares the fixture: as a constructor parameter, for its class or collection, with
+/// <see cref="AssemblyWideFixtureAttribute"/>, or by calling <see cref="StartAsync"/> in a set-up. With
+/// <see cref="TestOptions.Inference"/>, a fixture in a field is found too, and any other is tied to a test by its first use.
 /// </para>
 /// <para>
 /// A test that only uses an address which was stored elsewhere, for example in an environment variable, cannot be tied to the fixture. If
@@ -172,6 +161,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     bool ITopologyFixture.HasGivenAddress => _access.HasGivenAddress;
 
+    FixtureOwners ITopologyFixture.Owners => _access.Declarations.Owners;
+
     private protected FixtureAccess Access => _access;
 
     /// <summary>The object that tests and adapters know.</summary>
@@ -292,7 +283,13 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
     }
 
-    Task ITopologyFixture.StartAsync() => _access.Host.StartAsync(needsOwnServers: false);
+    Task ITopologyFixture.StartAsync()
+    {
+        _access.Declarations.Owners.NoteSupplied();
+        return _access.Host.StartAsync(needsOwnServers: false);
+    }
+
+    Task<object?> ITopologyFixture.RunOnceAsync(OnceCall call) => new FixtureOnceCall(_access, _resets, Outermost, call).RunAsync();
 
     Task ITopologyFixture.StartForCallerAsync(CancellationToken cancellationToken) => _resets.StartAsync(cancellationToken);
 
@@ -347,7 +344,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     /// <summary>
     /// Override this method to create data that all tests of the fixture use. It is called once per topology, including a fresh one after a
-    /// crash. Equal fixtures that share the topology receive the values that the method assigns to fields and properties.
+    /// crash. If the method changes the fixture, for example by filling a list, equal fixtures get servers of their own. With
+    /// <see cref="TestOptions.Inference"/>, they still share if it only assigns fields and properties, and receive those values.
     /// </summary>
     protected virtual Task OnStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -1,6 +1,3 @@
-using System.Collections.Concurrent;
-using System.Reflection;
-
 namespace Armadillo.Testing.TestBeds;
 
 /// <summary>
@@ -10,24 +7,37 @@ internal sealed class FixturePreparations
 {
     private readonly Lock _lock = new();
     private readonly List<Preparation> _preparations = [];
-    private readonly Dictionary<object, PreparedFields> _preparedFields = [];
 
-    /// <summary>All fields that the preparations with a key have changed, also in earlier topologies. A new one may store the same value again.</summary>
-    private readonly ConcurrentDictionary<object, HashSet<FieldInfo>> _changedFields = [];
+    /// <summary>For each key whose data exists: brings another fixture to the state after that preparation.</summary>
+    private readonly Dictionary<object, Func<object, bool>> _results = [];
 
-    /// <summary>Adds a preparation whose data is already there, and copies its fields.</summary>
+    public PreparationRecorder Recorder { get; set; } = new();
+
+    /// <summary>Returns whether a fixture can use the topology. It cannot if it has missed what its own preparation would do.</summary>
+    public bool Serves(object fixture)
+    {
+        lock (_lock)
+        {
+            return _preparations.Exists(preparation => preparation.Fixture == fixture);
+        }
+    }
+
+    /// <summary>Adds a preparation whose data is already there, if its fixture can get the result.</summary>
     /// <returns>False when the data has yet to be created. Nothing was added then.</returns>
     public bool TryAddPrepared(Preparation preparation)
     {
         lock (_lock)
         {
-            if (!_preparedFields.TryGetValue(preparation.Key, out var fields))
+            if (!_results.TryGetValue(preparation.Key, out var tryApply))
             {
                 return false;
             }
 
-            fields.CopyTo(preparation.Fixture);
-            _preparations.Add(preparation);
+            if (tryApply(preparation.Fixture))
+            {
+                _preparations.Add(preparation);
+            }
+
             return true;
         }
     }
@@ -58,7 +68,7 @@ internal sealed class FixturePreparations
     {
         lock (_lock)
         {
-            _preparedFields.Clear();
+            _results.Clear();
         }
     }
 
@@ -67,21 +77,32 @@ internal sealed class FixturePreparations
     {
         while (FindNext() is { } preparation)
         {
-            var changedFields = _changedFields.GetOrAdd(preparation.Key, static _ => []);
-            var fields = await PreparedFields.RecordAsync(preparation.Fixture, () => preparation.PrepareAsync(cancellationToken), changedFields).ConfigureAwait(false);
+            var tryApply = await RecordAsync(preparation, cancellationToken).ConfigureAwait(false);
             lock (_lock)
             {
-                _preparedFields[preparation.Key] = fields;
-                _preparations.FindAll(other => other.Key == preparation.Key && other.Fixture != preparation.Fixture).ForEach(other => fields.CopyTo(other.Fixture));
+                _results[preparation.Key] = tryApply;
+                _preparations.FindAll(other => other.Key == preparation.Key && other.Fixture != preparation.Fixture)
+                    .ForEach(other => tryApply(other.Fixture));
             }
         }
+    }
+
+    private async Task<Func<object, bool>> RecordAsync(Preparation preparation, CancellationToken cancellationToken)
+    {
+        if (preparation.IsRecorded)
+        {
+            return await Recorder.RecordAsync(preparation, cancellationToken).ConfigureAwait(false);
+        }
+
+        await preparation.PrepareAsync(cancellationToken).ConfigureAwait(false);
+        return static _ => true;
     }
 
     private Preparation? FindNext()
     {
         lock (_lock)
         {
-            return _preparations.Find(preparation => !_preparedFields.ContainsKey(preparation.Key));
+            return _preparations.Find(preparation => !_results.ContainsKey(preparation.Key));
         }
     }
 }
@@ -90,40 +111,8 @@ internal sealed class FixturePreparations
 /// <param name="Fixture">The fixture.</param>
 /// <param name="Key">Equal for fixtures that create the same data.</param>
 /// <param name="PrepareAsync">Creates the data.</param>
-internal sealed record Preparation(object Fixture, object Key, Func<CancellationToken, Task> PrepareAsync);
-
-/// <summary>
-/// What the preparation of a fixture has stored in its fields. Other fixtures of the same type that share the topology get the same values,
-/// because their own preparation is not called.
-/// </summary>
-internal sealed class PreparedFields(IReadOnlyList<(FieldInfo Field, object? Value)> changes)
+internal sealed record Preparation(object Fixture, object Key, Func<CancellationToken, Task> PrepareAsync)
 {
-    /// <summary>Runs a preparation and remembers which fields it has changed, besides those that earlier ones have changed.</summary>
-    public static async Task<PreparedFields> RecordAsync(object fixture, Func<Task> prepareAsync, HashSet<FieldInfo> changedFields)
-    {
-        var before = FindFields(fixture.GetType()).Select(field => (Field: field, Value: field.GetValue(fixture))).ToList();
-        await prepareAsync().ConfigureAwait(false);
-        changedFields.UnionWith(before.Where(entry => !Equals(entry.Value, entry.Field.GetValue(fixture))).Select(entry => entry.Field));
-        return new([.. before.Select(entry => entry.Field).Where(changedFields.Contains).Select(field => (field, field.GetValue(fixture)))]);
-    }
-
-    public void CopyTo(object fixture)
-    {
-        foreach (var (field, value) in changes)
-        {
-            field.SetValue(fixture, value);
-        }
-    }
-
-    /// <summary>Returns all fields except those of this library's base class, which hold the state of the fixture itself.</summary>
-    private static IEnumerable<FieldInfo> FindFields(Type type)
-    {
-        for (var current = type; current is not null && current.Assembly != typeof(PreparedFields).Assembly; current = current.BaseType)
-        {
-            foreach (var field in current.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
-            {
-                yield return field;
-            }
-        }
-    }
+    /// <summary>Whether it may change its fixture, and equal fixtures may share the topology.</summary>
+    public bool IsRecorded { get; init; }
 }

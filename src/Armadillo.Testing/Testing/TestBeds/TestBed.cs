@@ -15,8 +15,6 @@ namespace Armadillo.Testing.TestBeds;
 internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologySpec spec, StartAdmission? admission, TestBedReports reports) : IAsyncDisposable
 {
     private static long _count;
-    private readonly FixturePreparations _preparations = new();
-
     /// <summary>What the next run will use; null unless the option KeepWarm asks for it.</summary>
     private readonly Lazy<StandbyTopology?> _standby = new(() => services.GetRequiredService<IOptions<TestOptions>>().Value is { KeepWarm: { Ticks: > 0 } duration, IsCi: false }
         ? StandbyTopology.Create(fixture, spec, duration, services, ConsoleLine.Write)
@@ -37,6 +35,8 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     public long Order { get; } = Interlocked.Increment(ref _count);
 
     public IServiceProvider Services => services;
+
+    public FixturePreparations Preparations { get; } = new();
 
     public string FixtureName => fixture.Name;
 
@@ -180,7 +180,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         CrashWasReported = false;
         HasClassData = false;
         TestCount = 0;
-        _preparations.Reset();
+        Preparations.Reset();
     }
 
     /// <summary>
@@ -233,14 +233,11 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// Lets a fixture create what its tests use, between the tests of others. Once for each topology: what an equal fixture has
     /// created is already there. Repeated when a new topology replaces this one.
     /// </summary>
-    /// <param name="fixture">The fixture.</param>
-    /// <param name="key">Equal for fixtures that create the same data.</param>
-    /// <param name="prepareAsync">Creates it.</param>
+    /// <param name="preparation">Creates it.</param>
     /// <param name="cancellationToken">Cancels the wait and the preparation.</param>
-    public async Task CreateDataAsync(object fixture, object key, Func<CancellationToken, Task> prepareAsync, CancellationToken cancellationToken)
+    public async Task CreateDataAsync(Preparation preparation, CancellationToken cancellationToken)
     {
-        var preparation = new Preparation(fixture, key, prepareAsync);
-        if (_preparations.TryAddPrepared(preparation))
+        if (Preparations.TryAddPrepared(preparation))
         {
             // There is nothing to create, so there is no need to wait for running tests.
             return;
@@ -249,14 +246,14 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         await EnterAsync(isShared: false, cancellationToken).ConfigureAwait(false);
         try
         {
-            _preparations.Add(preparation);
-            await _preparations.RunAsync(cancellationToken).ConfigureAwait(false);
+            Preparations.Add(preparation);
+            await Preparations.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e)
         {
             // The fixture's tests fail with it.
             CrashWasReported |= e is InstanceCrashedException;
-            Release(fixture);
+            Release(preparation.Fixture);
             throw;
         }
         finally
@@ -266,7 +263,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     }
 
     /// <summary>Forgets a fixture that no longer uses the topology.</summary>
-    public void Release(object fixture) => _preparations.Remove(fixture);
+    public void Release(object fixture) => Preparations.Remove(fixture);
 
     /// <summary>Creates the exception for a topology that must be replaced and cannot be.</summary>
     public TopologyUnusableException CreateReplacementException(string obstacle)
@@ -363,7 +360,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         try
         {
             await StartAsync(cancellationToken).ConfigureAwait(false);
-            await _preparations.RunAsync(cancellationToken).ConfigureAwait(false);
+            await Preparations.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e)
         {

@@ -21,7 +21,7 @@ internal static class TestSteps
         new TestMark(lease),
         new FailureReport(lease),
         new FailureAdvice(lease),
-        new SetUpDataCheck(lease),
+        lease.SetUps?.CreateDataCheck(lease) ?? new NoStep(),
         new HeldPointsOff(lease),
         new QuietServers(lease),
         new KitStateCapture(lease),
@@ -102,4 +102,6 @@ internal static class TestSteps
             }
         }
     }
+
+    private sealed class NoStep : TestStep;
 }

@@ -1,7 +1,6 @@
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
-using Armadillo.Testing.TestLifetime.SetUps;
 using Armadillo.Testing.TestLifetime.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -15,8 +14,9 @@ internal sealed class TopologyLease
     private CrashReport? _crashDuringCleanup;
     private bool _hasCleanupFailed;
 
-    public TopologyLease(TestBed testBed, ITestRun run, bool isShared)
+    public TopologyLease(TestBed testBed, ITestRun run, bool isShared, ITestSetUps? setUps)
     {
+        SetUps = setUps;
         TestBed = testBed;
         Topology = testBed.Topology;
         Run = run;
@@ -47,11 +47,11 @@ internal sealed class TopologyLease
     /// <summary>Null when the test class was created before the lease began.</summary>
     public ITestArguments? Arguments { get; init; }
 
-    /// <summary>Finds the applications that the test shares with others; null without a test.</summary>
-    public HostSearch? HostSearch { get; init; }
+    /// <summary>Finds the applications that the test shares with others; null without a test or without inference.</summary>
+    public ISharedApplications? SharedApplications { get; init; }
 
-    /// <summary>The set-up of the test's class; null when the adapter knows none.</summary>
-    public SetUp? SetUp { get; set; }
+    /// <summary>Null without a test.</summary>
+    public ITestSetUps? SetUps { get; }
 
     /// <summary>The isolated resources that the test has got.</summary>
     public List<(ITestResourceFactory Factory, object Resource)> Resources { get; } = [];
@@ -101,6 +101,15 @@ internal sealed class TopologyLease
         }
 
         end.Problems.ThrowIfAny();
+    }
+
+    /// <summary>Makes the cleanup keep what a set-up has saved since the lease began.</summary>
+    public async Task FollowBaselineAsync()
+    {
+        foreach (var step in Steps.Where(step => step is Leftovers or BaselineReset))
+        {
+            await step.BeginAsync().ConfigureAwait(false);
+        }
     }
 
     /// <summary>Gives the next part of the cleanup the whole timeout.</summary>

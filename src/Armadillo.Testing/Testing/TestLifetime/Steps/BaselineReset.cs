@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
@@ -18,6 +19,11 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         if (lease.Baseline is not { IsEmpty: false } baseline)
         {
             return;
+        }
+
+        if (_baseline is { } earlier)
+        {
+            await earlier.Startup.SetOwnerAsync(null).ConfigureAwait(false);
         }
 
         var cancellationToken = lease.Run.CancellationToken;
@@ -137,7 +143,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
     private StartupOwner CreateStartupOwner() => new()
     {
         Test = lease.HasTest ? lease.Run.Test.DisplayName : null,
-        Search = lease.HostSearch,
+        Search = lease.SharedApplications,
         Report = lease.Report,
         CancellationToken = lease.HasTest ? lease.Run.CancellationToken : CancellationToken.None,
     };

@@ -1,0 +1,75 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Ownership;
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.Fixtures;
+
+/// <summary>Passes a call of <c>OnceAsync</c> to the owner of the calling code: a test, a set-up, or the fixture itself.</summary>
+internal sealed class FixtureOnceCall(FixtureAccess access, FixtureResets resets, ITopologyFixture fixture, OnceCall call)
+{
+    public async Task<object?> RunAsync()
+    {
+        var scope = access.FindCallingScope();
+        using var entered = access.Declarations.Run?.Enter();
+        if (access.Host.IsCallerPreparing)
+        {
+            return await RunForAllAsync(access.GetTestBed(), static () => Task.CompletedTask).ConfigureAwait(false);
+        }
+
+        if (!access.Declarations.TryAddCaller())
+        {
+            access.Declarations.Owners.AddRun();
+        }
+
+        await access.Host.StartAsync(needsOwnServers: true).WaitAsync(call.CancellationToken).ConfigureAwait(false);
+        access.NoteServersUsed();
+        var testBed = access.GetTestBed();
+        var lease = access.AcquireLease(testBed);
+        if (testBed.SharesData || !SetUpData.Of(testBed).IsReset(testBed))
+        {
+            // No reset removes the data, but the calling test must not take it for its leftovers.
+            return await RunForAllAsync(testBed, () => lease?.FollowBaselineAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        }
+
+        if (lease is not null)
+        {
+            return await access.CurrentTest!.Loans.RunOnceAsync(lease, call).ConfigureAwait(false);
+        }
+
+        if (scope is { SetUp.Phase: SetUpPhase.SettingUp } && scope.MustIsolate(fixture, testBed))
+        {
+            return await scope.RunOnceAsync(fixture, testBed, call).ConfigureAwait(false);
+        }
+
+        ThrowIfTooLateForAll(testBed, scope);
+        return await RunForAllAsync(testBed, () => resets.UpdateBaselineAsync(call.CancellationToken)).ConfigureAwait(false);
+    }
+
+    /// <summary>The baseline of the fixture must not change once a test or a class has started from it.</summary>
+    private void ThrowIfTooLateForAll(TestBed testBed, SetUpScope? scope)
+    {
+        var data = SetUpData.Of(testBed);
+        if (data.OnceWorks.Find(testBed.Topology, call) is { } work && (work.Baseline is null || scope?.SetUp.Phase > SetUpPhase.Testing))
+        {
+            // All tests have its data, or a teardown only wants its result.
+            return;
+        }
+
+        var hasHadTests = scope is null ? resets.HasReset || testBed.TestCount > 0 : scope.SetUp.Phase != SetUpPhase.SettingUp;
+        if (hasHadTests || data.HasSaved)
+        {
+            throw OnceRefusals.NoSetUp(call);
+        }
+    }
+
+    private async Task<object?> RunForAllAsync(TestBed testBed, Func<Task> keepAsync)
+    {
+        var work = await SetUpData.Of(testBed).OnceWorks.RunIfFirstAsync(testBed.Topology, call, testBed.FixtureName, async first =>
+        {
+            var result = await first.InvokeAsync().ConfigureAwait(false);
+            await keepAsync().ConfigureAwait(false);
+            return result;
+        }).ConfigureAwait(false);
+        return await work.Result.WaitAsync(call.CancellationToken).ConfigureAwait(false);
+    }
+}

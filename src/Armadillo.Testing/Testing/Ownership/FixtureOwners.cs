@@ -1,0 +1,31 @@
+using System.Runtime.CompilerServices;
+using Armadillo.Testing.Adapters;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>Who has declared one fixture: the run, or some collections, classes and tests.</summary>
+internal sealed class FixtureOwners
+{
+    private readonly ConditionalWeakTable<object, object?> _owners = [];
+    private volatile bool _includesRun;
+    private volatile bool _isSupplied;
+
+    /// <summary>Whether all tests have the fixture.</summary>
+    public bool IncludesRun => _includesRun;
+
+    /// <summary>Whether an adapter has started the fixture for a class that asks for it.</summary>
+    public bool IsSupplied => _isSupplied;
+
+    public void AddRun() => _includesRun = true;
+
+    public void NoteSupplied() => _isSupplied = true;
+
+    public void Add(SetUpScope scope) => _owners.TryAdd(scope.SetUp, null);
+
+    public void Add(TestScope test) => _owners.TryAdd(test, null);
+
+    /// <summary>Returns whether a scope owns the fixture, or anything around that scope does.</summary>
+    public bool Includes(SetUpScope? scope) => _includesRun || (scope?.SetUp.Chain ?? []).Any(level => _owners.TryGetValue(level, out _));
+
+    public bool Includes(TestScope test) => _owners.TryGetValue(test, out _) || Includes(test.SetUp);
+}

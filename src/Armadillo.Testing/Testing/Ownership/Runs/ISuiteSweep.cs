@@ -1,0 +1,29 @@
+using System.Reflection;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Callbacks;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>Sweeps the requests that the tests of a run send. The setting <see cref="ArmadilloOptions.Sweep"/> turns it on.</summary>
+internal interface ISuiteSweep
+{
+    /// <exception cref="ConfigurationException">The file of accepted findings cannot be used.</exception>
+    void BeginTest(TestScope scope, TestIdentity test);
+
+    /// <summary>Sweeps the requests of a test, before its servers are reset.</summary>
+    Task EndTestAsync(TestScope scope, bool hasFailed, Problems problems);
+
+    /// <summary>Publishes the report.</summary>
+    void EndRun(Problems problems);
+}
+
+/// <summary>Names the implementation of <see cref="ISuiteSweep"/>, which is in a layer above the runs.</summary>
+/// <param name="type">A class whose constructor takes the run and its options.</param>
+[AttributeUsage(AttributeTargets.Assembly)]
+internal sealed class SuiteSweepAttribute(Type type) : Attribute
+{
+    public Type Type => type;
+
+    public static ISuiteSweep Create(AssemblyRun run, ArmadilloOptions options) =>
+        (ISuiteSweep)Activator.CreateInstance(typeof(ISuiteSweep).Assembly.GetCustomAttribute<SuiteSweepAttribute>()!.Type, run, options)!;
+}

@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.TestLifetime.SetUps;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>Finds the set-up of each test of a run.</summary>
+internal sealed class RunSetUps(AssemblyRun run)
+{
+    /// <summary>The scopes of frameworks that do not announce classes, by the class that declares the set-up method.</summary>
+    private readonly ConcurrentDictionary<Type, SetUpScope> _unclaimed = [];
+    private readonly ConcurrentDictionary<Type, SetUpScope> _claimed = [];
+    private readonly ConcurrentDictionary<Type, SetUp> _withoutScope = [];
+
+    /// <summary>Whether the framework runs the set-up of a class after the constructor of its first test.</summary>
+    public bool FollowConstructors { get; set; }
+
+    /// <summary>Whether the adapter leaves it to the run to create the scopes of classes.</summary>
+    public bool AreCreatedOnDemand { get; set; }
+
+    public SetUp Create(SetUpDescription description, SetUp? parent)
+    {
+        var setUp = new SetUp(description.Name, parent, run) { HasCode = description.HasCode };
+        setUp.Observer = run.Observer.Observe(setUp, description);
+        return setUp;
+    }
+
+    /// <summary>
+    /// Returns the set-up of a class without a scope; null while no class has one. A framework that does not announce classes hides a
+    /// set-up that has skipped all its work, and its tests still need what the first run has written.
+    /// </summary>
+    public SetUp? FindWithoutScope(Type testClass)
+    {
+        if (_claimed.IsEmpty)
+        {
+            return null;
+        }
+
+        return _withoutScope.GetOrAdd(testClass, type => Create(new SetUpDescription(type.Name, type), parent: null));
+    }
+
+    /// <summary>Returns the scope of a set-up method that is running. The next test of a class with that method claims it.</summary>
+    public SetUpScope GetUnclaimed(Type declaringType) => _unclaimed.GetOrAdd(declaringType, type =>
+        new SetUpScope(run, parent: null, new SetUpDescription(type.Name, type) { IsClass = true }) { Access = SetUpAccess.None });
+
+    /// <summary>Returns the scope of a class that the framework names; null in a suite that relies on inference alone.</summary>
+    public SetUpScope? FindDeclared(Type testClass)
+    {
+        if (!AreCreatedOnDemand || !(run.RequiresDeclarations || AssemblyWideFixtures.ListTypes(testClass.Assembly).Count > 0))
+        {
+            return null;
+        }
+
+        return _claimed.GetOrAdd(testClass, type => new(run, parent: null, new SetUpDescription(type.Name, type) { IsClass = true })
+        {
+            Access = FollowConstructors ? SetUpAccess.None : SetUpAccess.SetUpOnly,
+            FollowsConstructor = FollowConstructors,
+            IsEndReported = false,
+        });
+    }
+
+    /// <summary>Returns the scope of a test; null when it has none.</summary>
+    public SetUpScope? Find(Type testClass)
+    {
+        if (SetUpScope.Current is { } current && current.Run == run && current.Type == testClass)
+        {
+            return current;
+        }
+
+        lock (_claimed)
+        {
+            var declaringType = _unclaimed.Keys.FirstOrDefault(testClass.IsAssignableTo);
+            if (declaringType is not null && !_claimed.ContainsKey(testClass) && _unclaimed.TryRemove(declaringType, out var scope))
+            {
+                _claimed[testClass] = scope;
+            }
+
+            return _claimed.GetValueOrDefault(testClass) ?? FindDeclared(testClass);
+        }
+    }
+}

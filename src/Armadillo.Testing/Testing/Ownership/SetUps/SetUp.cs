@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.Ownership;
+
+internal enum SetUpPhase
+{
+    SettingUp,
+
+    /// <summary>Its tests are running. What is left of its code, such as a background service, gets no servers of its own.</summary>
+    Testing,
+
+    TearingDown,
+
+    Ended,
+}
+
+/// <summary>
+/// The code that runs before and after a group of tests. It has shared servers to itself, and what it writes before the tests becomes
+/// their baseline and that of no other test.
+/// </summary>
+internal sealed class SetUp
+{
+    /// <summary>The topology of each test bed at the time when the set-up asked for it.</summary>
+    private readonly ConcurrentDictionary<TestBed, Topology> _used = [];
+    private readonly ConcurrentDictionary<TestBed, bool> _started = [];
+    private readonly ConcurrentDictionary<Topology, bool> _withFailurePoints = [];
+    private volatile SetUpPhase _phase;
+
+    public SetUp(string name, SetUp? parent, AssemblyRun run)
+    {
+        Run = run;
+        Name = name;
+        Chain = [.. parent?.Chain ?? [], this];
+        Servers = new SetUpServers(this, run.LeaseQueue);
+        OnceCalls = new SetUpOnceCalls(this);
+    }
+
+    public string Name { get; }
+
+    /// <summary>The set-ups around it, outermost first, and itself.</summary>
+    public IReadOnlyList<SetUp> Chain { get; }
+
+    public SetUpServers Servers { get; }
+
+    public SetUpOnceCalls OnceCalls { get; }
+
+    public AssemblyRun Run { get; }
+
+    /// <summary>Whether it has fixtures or one-time methods of the user.</summary>
+    public bool HasCode { get; init; }
+
+    public SetUpObserver Observer { get; set; } = new();
+
+    public SetUpPhase Phase
+    {
+        get => _phase;
+        set => _phase = value;
+    }
+
+    public bool IsRunningCode => _phase is SetUpPhase.SettingUp or SetUpPhase.TearingDown;
+
+    /// <summary>The topologies on which the code has set failure points.</summary>
+    public IEnumerable<Topology> TopologiesWithFailurePoints => _withFailurePoints.Keys;
+
+    public void NoteFailurePoint(Topology topology) => _withFailurePoints[topology] = true;
+
+    public void NoteUse(TestBed testBed) => _used.TryAdd(testBed, testBed.Topology);
+
+    /// <summary>Notes that the code has called <c>StartAsync</c> of a fixture.</summary>
+    public void NoteStart(TestBed testBed) => _started[testBed] = true;
+
+    public bool HasStarted(TestBed testBed) => _started.ContainsKey(testBed);
+
+    /// <summary>Returns whether the code has asked for servers that a fresh topology has replaced since.</summary>
+    public bool HasUsedEarlierTopology(TestBed testBed) => _used.TryGetValue(testBed, out var used) && used != testBed.Topology;
+}

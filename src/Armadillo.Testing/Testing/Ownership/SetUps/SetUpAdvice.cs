@@ -1,0 +1,77 @@
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>What messages say when a test cannot start with exactly the data of its fixture and its class.</summary>
+internal static class SetUpAdvice
+{
+    private const string Shared = $"Tests:{nameof(TestOptions.ClassSetUps)}={nameof(ClassSetUpMode.Shared)}";
+    private const string PerClass = $"Tests:{nameof(TestOptions.ClassSetUps)}={nameof(ClassSetUpMode.PerClass)}";
+    private const string ForAllClasses =
+        $"If the classes are meant to share that data, write it in the fixture's OnceAsync, Migrations or OnStartedAsync, or set {Shared}.";
+
+    private const string ForEachTest = "Write that data in the set-up of each test, or in the fixture's OnStartedAsync.";
+
+    public static TimeLoss SlowSwitch { get; } = new(
+        "the set-ups of classes changed the schema",
+        $"Create it in the spec's Migrations or in the fixture's OnStartedAsync, or let the classes share it with {Shared}.")
+    {
+        IsAlwaysAvoidable = true,
+    };
+
+    public static TimeLoss FastSwitch { get; } = new(
+        "the data of one class's set-up was replaced by that of another", $"Let the classes share their data with {Shared}.");
+
+    public static string OnlyForItsTests(SetUp writer) =>
+        $"the set-up of {writer.Name} wrote to the servers, and only its own tests see that. {ForAllClasses}";
+
+    public static string Inherited(SharedWork work) =>
+        $"the test starts with what the set-up of {work.Writer.Owner.Name} wrote, because {work.Reason}";
+
+    public static string WronglyInherited(SharedWork work) =>
+        $"the class got what the set-up of {work.Writer.Owner.Name} wrote, because {work.Reason}. "
+        + $"If each class writes all of its own data, set {PerClass}.";
+
+    public static string NotInherited(SharedWork work)
+    {
+        if (work.Baseline.Topology != work.Writer.TestBed.Topology)
+        {
+            return Replaced(work.Writer.Owner);
+        }
+
+        return $"the class lacks what the set-up of {work.Writer.Owner.Name} wrote, although {work.Reason}. "
+            + $"It cannot be combined with the data of the other set-ups. {ForAllClasses}";
+    }
+
+    public static string CreatedBy(SetUp creator) =>
+        $"the test starts with whatever the set-up of {creator.Name} wrote, because that set-up created the fixture";
+
+    public static string Overlapped(SetUp setUp) =>
+        $"other tests used the servers while {setUp.Name} was set up, and this test runner cannot hold them back. "
+        + $"What that set-up wrote may have been reset. {ForEachTest}";
+
+    public static string Stalled(SetUp setUp) =>
+        $"the set-up or teardown of {setUp.Name} kept other tests waiting and left the servers idle for Tests:IdleTimeout, "
+        + "so they went on. What it wrote afterwards through a stored address may be lost. A set-up should not wait for the tests "
+        + "of another class. If it is only slow, raise the timeout.";
+
+    public static string ResetByCallback(SetUp setUp, Instance server) =>
+        $"a callback resets {server.Name}, and does not keep what the set-up of {setUp.Name} wrote. {ForEachTest}";
+
+    public static string Replaced(SetUp setUp) =>
+        $"a fresh topology has replaced the one to which the set-up of {setUp.Name} had access, and lacks what that wrote. {ForEachTest}";
+
+    public static string NotSaved(SetUp setUp, Exception cause) =>
+        $"what the set-up of {setUp.Name} wrote could not be saved: {cause.Message}";
+
+    public static string Leaked(SetUp writer, Instance server) =>
+        $"{server.Name} holds what the set-up of {writer.Name} wrote, and has room for only one baseline, so later classes see it too. "
+        + $"If that is intended, set {Shared}. Otherwise write that data in the set-up of each test.";
+
+    public static string MixedStartup(SetUp writer, string application) =>
+        $"{application} is shared, and what it wrote at startup cannot be separated from what the set-up of {writer.Name} had written "
+        + $"before. Start the application in the fixture that holds it, for example with StartServer(), or set {Shared}.";
+
+    public static InvalidOperationException Refuse(string cause) =>
+        new($"The test cannot start with the data of its fixture and its class, because {cause}");
+}

@@ -1,0 +1,259 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Diagnostics;
+using Armadillo.Testing.Baselines;
+using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>
+/// Knows what set-ups have written to the servers of one test bed. It picks the baseline for each test, and brings the servers to it.
+/// </summary>
+internal sealed class SetUpData(BaselineStore store)
+{
+    private readonly ConcurrentQueue<string> _notes = [];
+    private readonly ConcurrentDictionary<string, bool> _warnings = [];
+    private ImmutableList<SetUpLease> _leases = [];
+    private bool? _isReset;
+    private bool? _hasKit;
+
+    public BaselineStore Store => store;
+
+    public OnceWorks OnceWorks { get; } = new();
+
+    /// <summary>Whether a set-up has had the servers. Until then, all tests have the baseline of the fixture.</summary>
+    public bool IsInUse => !_leases.IsEmpty;
+
+    /// <summary>The class whose set-up has created the fixture, and so may have written to its baseline; null for none.</summary>
+    public SetUp? CreatingClass { get; set; }
+
+    /// <summary>Whether a set-up has changed the servers.</summary>
+    public bool HasSaved => _leases.Exists(lease => lease.Baselines.Any());
+
+    /// <summary>The set-ups that have written something, in the order in which they began.</summary>
+    public IEnumerable<SetUpLease> Writers => _leases.Where(lease => lease.Baseline is not null);
+
+    public IEnumerable<SetUpLease.Save> SharedStartups => _leases.SelectMany(lease => lease.SharedStartups);
+
+    /// <summary>The set-ups that have run those startups on data that all classes have.</summary>
+    public IEnumerable<SetUp> SharedStarters =>
+        _leases.Where(lease => lease.SharedStartups.Any(save => !save.FollowsOwnData)).Select(lease => lease.Owner);
+
+    public static SetUpData Of(TestBed testBed) => testBed.Services.GetRequiredService<SetUpData>();
+
+    /// <summary>Returns whether the servers have a baseline at all. Without one, all tests share what any code writes.</summary>
+    public bool IsReset(TestBed testBed) => _isReset ??= store.Resets(testBed.Spec.ToTopologySpec());
+
+    /// <summary>Returns whether a kit resets a server, and so can tell whether it has changed.</summary>
+    public bool HasKit(TestBed testBed) => _hasKit ??= store.HasKit(testBed.Spec.ToTopologySpec());
+
+    public void Add(SetUpLease lease) => ImmutableInterlocked.Update(ref _leases, all => all.Add(lease));
+
+    /// <summary>Forgets the lease of one test. One lease stays, to show that the topology has several baselines.</summary>
+    public void Remove(SetUpLease lease)
+    {
+        if (lease.LeakedServer is null && _leases.Exists(other => other != lease && other.Origin?.Topology == lease.Origin?.Topology))
+        {
+            ImmutableInterlocked.Update(ref _leases, all => all.Remove(lease));
+        }
+    }
+
+    /// <summary>Keeps lines for the output of the next test.</summary>
+    public void AddNotes(List<string> lines) => lines.ForEach(_notes.Enqueue);
+
+    public IEnumerable<string> TakeNotes()
+    {
+        while (_notes.TryDequeue(out var line))
+        {
+            yield return line;
+        }
+    }
+
+    /// <summary>Returns true the first time that a warning is about to be shown.</summary>
+    public bool TryNoteWarning(string text) => _warnings.TryAdd(text, true);
+
+    /// <summary>Returns what a set-up and its tests start with.</summary>
+    /// <param name="topology">The current topology.</param>
+    /// <param name="setUp">Null for a test whose class is not known.</param>
+    public StartingPoint FindStartingPoint(Topology topology, SetUp? setUp)
+    {
+        // A fresh topology has no baseline yet, and must not get one from a test that shares it with others.
+        var hasBaselines = _leases.Exists(lease => lease.Origin?.Topology == topology);
+        var baseline = hasBaselines ? AddSharedStartups(store.Get(topology)) : null;
+        var others = _leases.Where(lease => setUp?.Chain.Contains(lease.Owner) is not true && lease.WorkForOthers.Any()).ToList();
+        var inherited = new List<SharedWork>();
+        foreach (var level in (setUp?.Chain ?? []).DefaultIfEmpty())
+        {
+            var own = _leases.Find(lease => lease.Owner == level && lease.Baseline?.Topology == topology);
+
+            // Baselines cannot be merged, so each must have been built on the previous one.
+            while ((own is null || !BeganAt(own, baseline)) && FindNextWork(level) is { } work)
+            {
+                others.Remove(work.Writer);
+                inherited.Add(work);
+                baseline = AddSharedStartups(work.Baseline);
+            }
+
+            if (own?.Baseline is { } written)
+            {
+                baseline = AddSharedStartups(written);
+            }
+        }
+
+        var missing = others.Select(lease => lease.FindWorkFor(setUp)).OfType<SharedWork>();
+        return new StartingPoint(baseline, inherited, [.. missing.Where(work => AddSharedStartups(work.Baseline) != baseline)]);
+
+        SharedWork? FindNextWork(SetUp? reader) => others.Where(lease => BeganAt(lease, baseline))
+            .Select(lease => lease.FindWorkFor(reader)).FirstOrDefault(work => work?.Baseline.Topology == topology);
+    }
+
+    /// <summary>Enters a test bed, and brings its servers to the baseline of a set-up's tests.</summary>
+    /// <param name="testBed">The test bed.</param>
+    /// <param name="setUp">Null for the baseline of the fixture.</param>
+    /// <param name="isShared">Whether others may be inside at the same time. They are waited for if the servers must change.</param>
+    /// <param name="waitToken">Cancels the wait.</param>
+    /// <param name="cancellationToken">Cancels the reset.</param>
+    public async Task EnterAsync(
+        TestBed testBed, SetUp? setUp, bool isShared, CancellationToken waitToken, CancellationToken cancellationToken)
+    {
+        await testBed.EnterAsync(isShared, waitToken).ConfigureAwait(false);
+        if (!NeedsSwitch(testBed, setUp))
+        {
+            return;
+        }
+
+        if (isShared)
+        {
+            testBed.Leave();
+            await testBed.EnterAsync(isShared: false, waitToken).ConfigureAwait(false);
+        }
+
+        await SwitchOrLeaveAsync(testBed, () => SwitchAsync(testBed, setUp, cancellationToken)).ConfigureAwait(false);
+        if (isShared)
+        {
+            testBed.Share();
+        }
+    }
+
+    /// <summary>Does the same for a test to which its class has passed the test bed.</summary>
+    public Task TakeOverAsync(TestBed testBed, SetUp setUp, CancellationToken cancellationToken) =>
+        SwitchOrLeaveAsync(testBed, () => SwitchAloneAsync(testBed, setUp, cancellationToken));
+
+    /// <summary>Replaces the topology if necessary, and brings it to the baseline of a set-up. The caller has it to itself.</summary>
+    public async Task SwitchAloneAsync(TestBed testBed, SetUp setUp, CancellationToken cancellationToken)
+    {
+        await testBed.ReplaceIfNeededAsync(cancellationToken).ConfigureAwait(false);
+        await SwitchAsync(testBed, setUp, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Brings the servers to a baseline in the middle of the code that has them to itself.</summary>
+    /// <exception cref="TopologyUnusableException">That would take fresh servers.</exception>
+    public async Task RestoreAsync(TestBed testBed, TopologyBaseline baseline)
+    {
+        if (!await TryRestoreAsync(testBed, baseline, CancellationToken.None).ConfigureAwait(false))
+        {
+            throw testBed.CreateReplacementException("Fresh servers cannot be started during OnceAsync.");
+        }
+    }
+
+    private static async Task SwitchOrLeaveAsync(TestBed testBed, Func<Task> switchAsync)
+    {
+        try
+        {
+            await switchAsync().ConfigureAwait(false);
+        }
+        catch
+        {
+            testBed.Leave();
+            throw;
+        }
+    }
+
+    private static void CountTime(TestBed testBed, ResetReport report, TimeSpan time)
+    {
+        testBed.Summary?.CountReset(testBed.FixtureName, time);
+        if (report.WasSlow)
+        {
+            testBed.Summary?.AddSlowReset(testBed.FixtureName, SetUpAdvice.SlowSwitch, time);
+        }
+        else
+        {
+            testBed.Summary?.AddCost(testBed.FixtureName, SetUpAdvice.FastSwitch, time);
+        }
+    }
+
+    private static bool IsNeeded(SetUpLease lease) =>
+        lease.Owner.Phase != SetUpPhase.Ended || lease.SharedStartups.Any() || lease.WorkForOthers.Any();
+
+    private bool BeganAt(SetUpLease lease, TopologyBaseline? baseline) => AddSharedStartups(lease.Origin!) == baseline;
+
+    private bool NeedsSwitch(TestBed testBed, SetUp? setUp) =>
+        IsInUse && FindStartingPoint(testBed.Topology, setUp).Baseline is { } baseline && !store.IsAt(baseline);
+
+    private async Task SwitchAsync(TestBed testBed, SetUp? setUp, CancellationToken cancellationToken)
+    {
+        if (FindStartingPoint(testBed.Topology, setUp).Baseline is not { } baseline || store.IsAt(baseline))
+        {
+            return;
+        }
+
+        if (await TryRestoreAsync(testBed, baseline, cancellationToken).ConfigureAwait(false))
+        {
+            store.DeleteExcept(_leases.Where(IsNeeded).SelectMany(lease => lease.Baselines).Concat(OnceWorks.Baselines));
+        }
+        else
+        {
+            await testBed.ReplaceIfNeededAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>False when the topology must be replaced.</returns>
+    private async Task<bool> TryRestoreAsync(TestBed testBed, TopologyBaseline baseline, CancellationToken cancellationToken)
+    {
+        var topology = testBed.Topology;
+        var begin = Stopwatch.GetTimestamp();
+        store.NoteChange();
+        var report = await topology
+            .CancelOnCrashAsync(token => baseline.Reset.RunAfterClassAsync(testBed.CleanupTimeout / 2, token), cancellationToken)
+            .ConfigureAwait(false);
+        CountTime(testBed, report, Stopwatch.GetElapsedTime(begin));
+        AddNotes(report.Lines.ConvertAll(line => $"cleaned up after the set-up of another class: {line}"));
+        if (report.FreshTopologyReason is { } reason)
+        {
+            testBed.RequestReplacement(reason);
+            return false;
+        }
+
+        if (testBed.Options.VerifyReset && await baseline.FindDifferencesAsync(cancellationToken).ConfigureAwait(false) is [_, ..] lines)
+        {
+            testBed.RequestReplacement("it differs from its baseline after the reset");
+            throw new ResetVerificationException(topology.Name, lines);
+        }
+
+        store.Activate(baseline);
+        return true;
+    }
+
+    private TopologyBaseline AddSharedStartups(TopologyBaseline baseline)
+    {
+        foreach (var startup in SharedStartups)
+        {
+            if (startup.Before == baseline && !startup.FollowsOwnData)
+            {
+                baseline = startup.After;
+            }
+        }
+
+        return baseline;
+    }
+}
+
+/// <summary>What a test starts with.</summary>
+/// <param name="Baseline">The baseline; null when no set-up has had the current topology.</param>
+/// <param name="Inherited">The work of other set-ups that it has.</param>
+/// <param name="Missing">The work that it should have too, but that was done on other data or on an earlier topology.</param>
+internal sealed record StartingPoint(TopologyBaseline? Baseline, IReadOnlyList<SharedWork> Inherited, IReadOnlyList<SharedWork> Missing)
+{
+    public static StartingPoint None { get; } = new(Baseline: null, Inherited: [], Missing: []);
+}

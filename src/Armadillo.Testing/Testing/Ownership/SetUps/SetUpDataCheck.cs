@@ -1,0 +1,155 @@
+using Armadillo.Testing.TestLifetime;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>
+/// Checks which data of class set-ups a test starts with. Fails the test if the data of its own class is missing, and reports any data
+/// that the test gets from other classes. After a failed test, names the set-ups that may have caused the failure.
+/// </summary>
+internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : TestStep
+{
+    private StartingPoint _startingPoint = StartingPoint.None;
+
+    private SetUpData Data => field ??= SetUpData.Of(lease.TestBed);
+
+    /// <summary>The set-ups whose data the test must find: that of its class, and those of its collection or namespace.</summary>
+    private IReadOnlyList<SetUp> SetUps => test.SetUp?.Chain ?? [];
+
+    private IEnumerable<SetUpLease> SetUpLeases => SetUps.Select(setUp => setUp.Servers.Find(lease.TestBed)).OfType<SetUpLease>();
+
+    public override Task BeginAsync()
+    {
+        if (lease.SharesData)
+        {
+            return Task.CompletedTask;
+        }
+
+        if (Data.CreatingClass is { } creator && !SetUps.Contains(creator))
+        {
+            lease.Report(SetUpAdvice.CreatedBy(creator));
+            Suggest(creator, "a set-up has created their fixture", DeclarationAdvice.ForAssembly(lease.TestBed.FixtureName));
+        }
+
+        if (!Data.IsInUse)
+        {
+            return Task.CompletedTask;
+        }
+
+        _startingPoint = Data.FindStartingPoint(lease.Topology, test.SetUp);
+        foreach (var note in Data.TakeNotes())
+        {
+            lease.Report(note);
+        }
+
+        foreach (var work in _startingPoint.Inherited)
+        {
+            lease.Report(SetUpAdvice.Inherited(work));
+            Suggest(work.Writer.Owner, work.Reason, work.Declaration);
+        }
+
+        foreach (var writer in Data.SharedStarters.Where(writer => !SetUps.Contains(writer)))
+        {
+            Suggest(writer, "a set-up has started their application", DeclarationAdvice.ForApplication);
+        }
+
+        foreach (var work in _startingPoint.Missing)
+        {
+            lease.Report(SetUpAdvice.NotInherited(work));
+        }
+
+        if (FindLostData() is { } lostData)
+        {
+            throw SetUpAdvice.Refuse(lease.Topology.HideSecrets(lostData));
+        }
+
+        if (SetUps.Select(setUp => setUp.OnceCalls.FindUncalledWork()).FirstOrDefault(problem => problem is not null) is { } uncalled)
+        {
+            throw uncalled;
+        }
+
+        if (FindForeignData() is { } foreignData)
+        {
+            ReportForeignData(foreignData);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public override Task ExamineAsync(TestEnd end)
+    {
+        if (end.Outcome == TestOutcome.Failed && !lease.SharesData)
+        {
+            foreach (var cause in ListPossibleCauses())
+            {
+                lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {cause}");
+            }
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private void Suggest(SetUp writer, string reason, string declaration) => writer.Run.WarnOnce(
+        $"[{lease.Topology.Name}] hint: the library infers that classes share data, because {reason}. To declare it, {declaration}.");
+
+    /// <summary>Returns why the servers lack the data that one of the test's set-ups wrote; null if no data is lost.</summary>
+    private string? FindLostData()
+    {
+        if (SetUpLeases.FirstOrDefault(own => own.Failure is not null) is { } failed)
+        {
+            return SetUpAdvice.NotSaved(failed.Owner, failed.Failure!);
+        }
+
+        if (SetUpLeases.FirstOrDefault(own => own.HasProvenWrites && own.Baseline!.Topology != lease.Topology) is { } replaced)
+        {
+            return SetUpAdvice.Replaced(replaced.Owner);
+        }
+
+        return null;
+    }
+
+    /// <summary>Finds data of another class that cannot be kept away from the test.</summary>
+    private ForeignData? FindForeignData()
+    {
+        foreach (var other in SetUpDoubts.FindOtherWriters(lease.TestBed, test.SetUp, _startingPoint))
+        {
+            if (other.LeakedServer is { } server)
+            {
+                return new ForeignData(other.Owner, SetUpAdvice.Leaked(other.Owner, server));
+            }
+
+            if (other.SharedStartups.FirstOrDefault(IsMixedStartup) is { } startup)
+            {
+                return new ForeignData(other.Owner, SetUpAdvice.MixedStartup(other.Owner, startup.Application!.Name));
+            }
+        }
+
+        return null;
+    }
+
+    private void ReportForeignData(ForeignData data)
+    {
+        if (lease.TestBed.Options.ClassSetUps == ClassSetUpMode.PerClass)
+        {
+            throw SetUpAdvice.Refuse(data.Message);
+        }
+
+        lease.Report(data.Message);
+        if (Data.TryNoteWarning(data.Message))
+        {
+            data.Writer.Run.Warn($"[{lease.Topology.Name}] warning: {data.Message}");
+        }
+    }
+
+    /// <summary>Returns whether an application that this test can use has started on, and changed, the data of another class.</summary>
+    private bool IsMixedStartup(SetUpLease.Save startup) =>
+        startup is { FollowsOwnData: true, IsProven: true } && lease.SharedApplications?.FindsInAssembly(startup.Application!) is true;
+
+    private IEnumerable<string> ListPossibleCauses() =>
+    [
+        .. SetUpLeases.Select(own => own.Doubt).OfType<string>(),
+        .. SetUps.Where(setUp => setUp.HasUsedEarlierTopology(lease.TestBed)).Select(SetUpAdvice.Replaced),
+        .. SetUpDoubts.ListPossibleCauses(lease.TestBed, test.SetUp, _startingPoint),
+    ];
+
+    private sealed record ForeignData(SetUp Writer, string Message);
+}

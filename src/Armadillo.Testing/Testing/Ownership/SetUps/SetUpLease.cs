@@ -1,0 +1,222 @@
+using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>What one set-up has written to one topology. Its asynchronous methods need the topology for themselves.</summary>
+internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
+{
+    /// <summary>One entry for each time that the servers were found changed.</summary>
+    private volatile Save[] _saves = [];
+    private volatile SharedWork[] _sharedWork = [];
+    private ChangeWatch? _watch;
+
+    /// <summary>How many of the saves are work that a static field limits to one run.</summary>
+    public int GuardedSaveCount { get; set; }
+
+    public Save[] Saves => _saves;
+
+    public SetUp Owner => owner;
+
+    public TestBed TestBed => testBed;
+
+    public SetUpData Data => data;
+
+    /// <summary>The baseline on which the set-up began; null before that.</summary>
+    public TopologyBaseline? Origin { get; private set; }
+
+    /// <summary>What the set-up got from other classes when it began.</summary>
+    public StartingPoint Start { get; private set; } = StartingPoint.None;
+
+    /// <summary>Whether the set-up or the teardown may be writing.</summary>
+    public bool IsOpen { get; set; }
+
+    /// <summary>Null unless the code may be writing data that is kept.</summary>
+    public ChangeWatch? Watch => _watch;
+
+    /// <summary>Whether the code has asked for an address since the servers were last at a baseline.</summary>
+    public bool HasGivenAddress { get; set; }
+
+    public bool IsWatching => _watch is not null;
+
+    /// <summary>Null unless the code of the set-up is running with the servers to itself.</summary>
+    public StallWatch? StallWatch { get; set; }
+
+    /// <summary>For a set-up that cannot hold the servers: how often they had been entered when it last looked at them.</summary>
+    public long EntryCount { get; set; }
+
+    /// <summary>Why the tests may lack what the set-up wrote, where nothing shows whether it wrote anything.</summary>
+    public string? Doubt { get; set; }
+
+    /// <summary>Why its data could not be saved; null when it could.</summary>
+    public Exception? Failure { get; set; }
+
+    /// <summary>The state after the set-up; null when it has written nothing but the startup of shared applications.</summary>
+    public TopologyBaseline? Baseline => OwnSaves.Any() ? _saves[^1].After : null;
+
+    public bool HasProvenWrites => OwnSaves.Any(save => save.IsProven);
+
+    /// <summary>A server whose only baseline now has the data of the set-up; null when there is none.</summary>
+    public Instance? LeakedServer => OwnSaves.Select(save => save.LeakedServer).FirstOrDefault(server => server is not null);
+
+    /// <summary>The startups of applications that run on, and that tests outside of the set-up use.</summary>
+    public IEnumerable<Save> SharedStartups => _saves.Where(save => save is { IsShared: true, Application.IsAlive: true });
+
+    /// <summary>The baselines that it may still need.</summary>
+    public IEnumerable<TopologyBaseline> Baselines => _saves.SelectMany(save => new[] { save.Before, save.After });
+
+    /// <summary>What it has done for other classes too.</summary>
+    public IEnumerable<SharedWork> WorkForOthers => _sharedWork.Where(work => Mode == ClassSetUpMode.Automatic && work.IsNeeded());
+
+    /// <summary>Whether it has written something that a later run of the same code would write again.</summary>
+    public bool HasUnguardedWrites => _saves.Skip(GuardedSaveCount).Intersect(OwnSaves).Any(save => !save.IsDeclared);
+
+    /// <summary>Whether all classes have its data. Its teardown then counts too, because the next set-up may rely on that.</summary>
+    public bool KeepsTearDown => HasUnguardedWrites && OwnSaves.Any(save => save.Before == save.After);
+
+    public ClassSetUpMode Mode => testBed.Options.ClassSetUps;
+
+    private IEnumerable<Save> OwnSaves => _saves.Where(save => !save.IsShared || save.FollowsOwnData);
+
+    /// <summary>Completes the baseline that the servers are at, and watches them from now on.</summary>
+    public async Task WatchAsync()
+    {
+        if (testBed.SharesData)
+        {
+            // The set-up has the servers to itself only to be safe from the faults of tests.
+            return;
+        }
+
+        var keepsChanges = owner.Phase == SetUpPhase.SettingUp || KeepsTearDown;
+        var baseline = data.Store.GetActive(testBed.Topology);
+        await baseline.ConfirmAsync(CancellationToken.None).ConfigureAwait(false);
+        await CaptureAsync(baseline).ConfigureAwait(false);
+        if (Origin?.Topology != baseline.Topology)
+        {
+            Origin = baseline;
+            Start = data.FindStartingPoint(baseline.Topology, owner);
+        }
+
+        _watch = keepsChanges ? await ChangeWatch.BeginAsync(baseline, CancellationToken.None).ConfigureAwait(false) : null;
+        HasGivenAddress = false;
+        data.Store.NoteChange();
+        await owner.Observer.OnWatchingAsync(this, baseline).ConfigureAwait(false);
+        if (keepsChanges && baseline.Servers.OfType<CallbackBaseline>().FirstOrDefault() is { } server)
+        {
+            Doubt ??= SetUpAdvice.ResetByCallback(owner, server.Instance);
+        }
+    }
+
+    /// <summary>Stops watching. The next user of the servers resets them.</summary>
+    public void Abandon() => _watch = null;
+
+    /// <summary>Stops watching, and saves what has changed as the baseline of the set-up's tests.</summary>
+    /// <param name="application">The application whose startup has made the changes; null for other code.</param>
+    public async Task SaveAsync(ApplicationHost? application)
+    {
+        if (Interlocked.Exchange(ref _watch, null) is not { } watch)
+        {
+            return;
+        }
+
+        var before = watch.Baseline;
+        await WaitForApplicationsAsync(before).ConfigureAwait(false);
+        var changes = await owner.Observer.FindChangesAsync(this, watch).ConfigureAwait(false);
+        if (changes.Count == 0)
+        {
+            data.Store.Activate(before);
+            return;
+        }
+
+        // A server with one baseline can only take the changes into it.
+        var isForAll = Mode == ClassSetUpMode.Shared;
+        var withOneBaseline = before.FindServersWithOneBaseline();
+        var leaks = changes.FindAll(change => !isForAll && withOneBaseline.Contains(change.Server));
+        var after = before;
+        if (isForAll || leaks.Count > 0)
+        {
+            before.Discard();
+        }
+        else
+        {
+            after = data.Store.Add(before);
+        }
+
+        await CaptureAsync(after).ConfigureAwait(false);
+        data.Store.Activate(after);
+        var save = new Save(before, after, application)
+        {
+            IsProven = changes.Exists(change => change.IsProven),
+            LeakedServer = leaks.Find(change => change.IsProven)?.Server.Instance,
+        };
+        _saves = [.. _saves, save];
+        testBed.HasClassData |= save.LeakedServer is not null;
+    }
+
+    /// <summary>Stops watching, and makes the present state the baseline on which the set-up began.</summary>
+    public async Task SaveForAllAsync()
+    {
+        var origin = Origin!;
+        _watch = null;
+        _saves = [];
+        _sharedWork = [];
+        GuardedSaveCount = 0;
+        origin.Content = data.Store.GetActive(origin.Topology).Content;
+        origin.Discard();
+        await CaptureAsync(origin).ConfigureAwait(false);
+        data.Store.Activate(origin);
+    }
+
+    /// <summary>Stops watching, and brings the servers to a baseline. What has not been saved is lost.</summary>
+    public async Task SwitchAsync(TopologyBaseline baseline)
+    {
+        _watch = null;
+        var before = data.Store.GetActive(testBed.Topology);
+        await data.RestoreAsync(testBed, baseline).ConfigureAwait(false);
+        if (baseline != before)
+        {
+            _saves = [.. _saves, new Save(before, baseline, Application: null) { IsProven = true, IsDeclared = true }];
+        }
+    }
+
+    public void Share(SharedWork work) => _sharedWork = [.. _sharedWork, work];
+
+    /// <summary>Returns the most complete work that a class starts from; null for none.</summary>
+    public SharedWork? FindWorkFor(SetUp? reader) =>
+        WorkForOthers.Where(work => work.Serves(reader)).MaxBy(work => Array.FindLastIndex(_saves, save => save.After == work.Baseline));
+
+    private async Task CaptureAsync(TopologyBaseline baseline) =>
+        data.AddNotes(await baseline.Topology.CancelOnCrashAsync(baseline.CaptureAsync, CancellationToken.None).ConfigureAwait(false));
+
+    /// <summary>An application may still be working on the requests of the set-up.</summary>
+    private async Task WaitForApplicationsAsync(TopologyBaseline baseline)
+    {
+        var activity = baseline.Topology.Activity;
+        if (ApplicationHosts.Alive.Any(activity.MayUse) || baseline.GetApplications().Count > 0)
+        {
+            data.AddNotes(await activity.WaitForStartupAsync(CancellationToken.None).ConfigureAwait(false));
+        }
+    }
+
+    /// <summary>One change of the servers.</summary>
+    /// <param name="Before">The baseline that they were at.</param>
+    /// <param name="After">The baseline with the change. It is the same one if a changed server has room for only one.</param>
+    /// <param name="Application">The application whose startup has made the change; null for other code.</param>
+    internal sealed record Save(TopologyBaseline Before, TopologyBaseline After, ApplicationHost? Application)
+    {
+        /// <summary>False when nothing can show whether the servers have changed.</summary>
+        public bool IsProven { get; init; }
+
+        public Instance? LeakedServer { get; init; }
+
+        /// <summary>Whether it is the work of <c>OnceAsync</c>.</summary>
+        public bool IsDeclared { get; set; }
+
+        /// <summary>Whether tests outside of the set-up can reach the application.</summary>
+        public bool IsShared { get; set; }
+
+        /// <summary>Whether the baseline also has data that is only for the tests of the set-up.</summary>
+        public bool FollowsOwnData { get; set; }
+    }
+}

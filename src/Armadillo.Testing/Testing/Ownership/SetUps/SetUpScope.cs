@@ -1,0 +1,354 @@
+using System.Collections.Concurrent;
+using System.ComponentModel;
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Ownership;
+using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime.SetUps;
+
+namespace Armadillo.Testing.Adapters;
+
+/// <summary>
+/// A test class or a group of classes, with the code that runs once before and after its tests. Only those tests see what that code
+/// writes. An adapter creates all scopes before the run, and reports their phases. The methods block, and never throw.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class SetUpScope
+{
+    private static readonly AsyncLocal<Func<SetUpScope?>?> _finder = new();
+
+    private readonly SetUpScope? _parent;
+    private readonly SetUpDescription _description;
+
+    /// <summary>The fixtures whose servers its code has asked for. It may have stored their addresses.</summary>
+    private readonly ConcurrentDictionary<ITopologyFixture, bool> _used = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The fixtures whose servers it has had to itself.</summary>
+    private readonly ConcurrentDictionary<ITopologyFixture, bool> _taken = new(ReferenceEqualityComparer.Instance);
+    private readonly Lock _lock = new();
+    private volatile Task? _firstTest;
+    private int _endedChildCount;
+
+    /// <summary>Creates the scope, in the phase of its set-up.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="parent">The scope around it; <see langword="null"/> for none.</param>
+    /// <param name="description">Its code.</param>
+    public SetUpScope(AssemblyRun run, SetUpScope? parent, SetUpDescription description)
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        ArgumentNullException.ThrowIfNull(description);
+        Run = run;
+        _parent = parent;
+        _description = description;
+        SetUp = run.SetUps.Create(description, parent?.SetUp);
+        Access = SetUpAccess.WholeClass;
+    }
+
+    /// <summary>
+    /// Finds the scope of the calling code where <see cref="Follow"/> cannot be called. Static, because a set-up method has no way to a
+    /// service container. Default: none.
+    /// </summary>
+    public static Func<SetUpScope?>? DefaultFinder { get; set; }
+
+    /// <summary>How long its code can have servers to itself. It can only be lowered. Default: as long as possible.</summary>
+    public SetUpAccess Access
+    {
+        get => SetUp.Servers.Access;
+        set
+        {
+            var longest = _description.IsClass ? SetUp.Servers.Access : Shorter(SetUp.Servers.Access, SetUpAccess.SetUpOnly);
+            SetUp.Servers.Access = Shorter(longest, value);
+        }
+    }
+
+    /// <summary>The innermost scope around the calling code, in any phase; null when there is none.</summary>
+    internal static SetUpScope? Current => (_finder.Value ?? DefaultFinder)?.Invoke();
+
+    internal AssemblyRun Run { get; }
+
+    internal SetUp SetUp { get; }
+
+    internal Type Type => _description.Type;
+
+    internal bool IsPreparedForTests => _firstTest is { IsCompletedSuccessfully: true };
+
+    internal bool IsClass => _description.IsClass;
+
+    /// <summary>Whether its code runs when the first test has begun, and so borrows the servers from that test.</summary>
+    internal bool FollowsConstructor { get; init; }
+
+    /// <summary>Whether the adapter calls <see cref="End"/>, also after a set-up that has failed.</summary>
+    internal bool IsEndReported { get; init; } = true;
+
+    internal bool IsWholeRun => _description.IsWholeRun;
+
+    /// <summary>The fixtures whose addresses its code, or that of a scope around it, may have stored.</summary>
+    internal IEnumerable<ITopologyFixture> KnownFixtures => _used.Keys.Concat(OuterFixtures);
+
+    /// <summary>The fixtures whose addresses its code may have got from a scope around it.</summary>
+    internal IEnumerable<ITopologyFixture> OuterFixtures =>
+        Run.FindOwnedFixtures(_parent, Type.Assembly).Concat(_parent?.KnownFixtures ?? []);
+
+    /// <summary>The fixtures that its tests use, even if they only know an address.</summary>
+    internal IEnumerable<ITopologyFixture> TiedFixtures =>
+        _taken.Keys.Where(IsTied).Union(SetUp.Observer.FindFixturesOfTests().Where(fixture => fixture.NeedsLease && MustIsolate(fixture)));
+
+    /// <summary>Names the function that finds the scope of everything that the calling method runs from here on.</summary>
+    public static void Follow(Func<SetUpScope?> find) => _finder.Value = find;
+
+    /// <summary>
+    /// Announces that code of its set-up or teardown is about to run. That code gets the servers whose addresses it may know, because
+    /// nothing shows when it uses an address.
+    /// </summary>
+    public void BeginCode()
+    {
+        _parent?.EndSetUp();
+
+        // Each test fails with the exception of a start.
+        ((Task)Run.OwnFixtures.StartAsync(Type.Assembly)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+        if (!_description.IsWholeRun && SetUp.IsRunningCode)
+        {
+            Block(async () =>
+            {
+                await SetUp.Observer.WaitForTurnAsync(canBeFirst: true).ConfigureAwait(false);
+                List<ITopologyFixture> known = [.. _taken.Keys, .. OuterFixtures, .. SetUp.Observer.FindKnownFixtures()];
+                await TakeAsync(known, isBeforeCode: true).ConfigureAwait(false);
+            });
+        }
+    }
+
+    /// <summary>
+    /// Returns why all tests of the class will be skipped, if that shows before its set-up has run; otherwise <see langword="null"/>.
+    /// </summary>
+    /// <param name="fixtures">The running fixtures of the class.</param>
+    public string? FindSkipReason(IEnumerable<ITopologyFixture> fixtures)
+    {
+        ArgumentNullException.ThrowIfNull(fixtures);
+        List<TestBed> testBeds = [.. fixtures.Select(fixture => fixture.TestBed).OfType<TestBed>().Distinct()];
+        string? reason = null;
+        Block(async () => reason = await EarlyRequirements.FindSkipReasonAsync(Type, testBeds).ConfigureAwait(false));
+        return reason;
+    }
+
+    /// <summary>Ends the set-up. Without this call, it ends when the first test begins.</summary>
+    public void EndSetUp()
+    {
+        _parent?.EndSetUp();
+        var isEndedByFirstTest = _firstTest is { IsCompleted: false };
+        var mustLeaveServers = _description.IsClass && Access != SetUpAccess.WholeClass && SetUp.Servers.IsHoldingAny;
+        if (!isEndedByFirstTest && (SetUp.Phase == SetUpPhase.SettingUp || mustLeaveServers))
+        {
+            Block(() => EndSetUpAsync(Type, []));
+        }
+    }
+
+    /// <summary>Notes that its last test has ended.</summary>
+    public void BeginTearDown()
+    {
+        if (SetUp.Phase < SetUpPhase.TearingDown)
+        {
+            EndSetUp();
+            SetUp.Phase = SetUpPhase.TearingDown;
+        }
+    }
+
+    /// <summary>Ends the scope after its teardown, and lets others have the servers. A second call does nothing.</summary>
+    public void End()
+    {
+        if (SetUp.Phase == SetUpPhase.Ended)
+        {
+            return;
+        }
+
+        WarnIfSetUpLackedData();
+        Block(async () =>
+        {
+            await SetUp.Observer.OnEndingAsync().ConfigureAwait(false);
+            await SetUp.Servers.EndAsync().ConfigureAwait(false);
+        });
+        SetUp.Observer.LetOthersBegin();
+    }
+
+    /// <summary>Notes that one of the test methods or classes in it has ended. After the last one, the teardown begins.</summary>
+    internal void EndChild()
+    {
+        if (Interlocked.Increment(ref _endedChildCount) == _description.ChildCount)
+        {
+            BeginTearDown();
+            if (_description.HasCode)
+            {
+                BeginCode();
+            }
+        }
+    }
+
+    /// <summary>Makes everything that the calling method runs from here on belong to no scope.</summary>
+    internal static void Leave() => _finder.Value = static () => null;
+
+    /// <summary>Runs work of the library, whose calls into the user's code belong to no scope.</summary>
+    internal static Task RunOutsideAsync(Func<Task> workAsync) => Task.Run(() =>
+    {
+        Leave();
+        ApplicationThreads.Leave();
+        LibraryWork.Enter();
+        return workAsync();
+    });
+
+    /// <summary>Returns whether the framework creates a fixture of this type for the scope.</summary>
+    internal bool Declares(Type fixtureType) => _description.FixtureTypes.Contains(fixtureType);
+
+    /// <summary>Notes that a fixture which its code has created has given out an address, perhaps to an application in it.</summary>
+    internal void NoteOwnAddress(ITopologyFixture fixture) => _used.TryAdd(fixture, true);
+
+    /// <summary>Notes that its code has asked for the servers of a fixture, and may store their addresses.</summary>
+    internal void NoteUse(ITopologyFixture fixture, TestBed testBed)
+    {
+        _used[fixture] = true;
+        SetUp.NoteUse(testBed);
+        if (fixture.IsPrivateTo(this))
+        {
+            SetUpData.Of(testBed).CreatingClass = _description.IsClass ? SetUp : null;
+        }
+    }
+
+    /// <summary>Returns whether tests outside of the scope could see what its code writes to the servers of a fixture.</summary>
+    internal bool MustIsolate(ITopologyFixture fixture, TestBed testBed) =>
+        !_description.IsWholeRun && !fixture.IsPrivateTo(this) && !testBed.IsDisposed && SetUpData.Of(testBed).IsReset(testBed);
+
+    /// <summary>Waits until its code has the servers of a fixture to itself.</summary>
+    internal async Task OpenAsync(ITopologyFixture fixture, TestBed testBed)
+    {
+        _taken[fixture] = true;
+        await SetUp.Observer.OnAddressReadAsync().ConfigureAwait(false);
+        if (SetUp.Servers.Find(testBed) is not { IsOpen: true })
+        {
+            await RunOutsideAsync(() => SetUp.Servers.OpenAsync([testBed])).ConfigureAwait(false);
+        }
+
+        SetUp.Servers.Find(testBed)?.HasGivenAddress = true;
+    }
+
+    /// <summary>Gives its tests the data of work that runs once for the topology.</summary>
+    internal async Task<object?> RunOnceAsync(ITopologyFixture fixture, TestBed testBed, OnceCall call)
+    {
+        _taken[fixture] = true;
+        NoteUse(fixture, testBed);
+        Follow(() => this);
+        try
+        {
+            return await SetUp.OnceCalls.RunAsync(testBed, call).ConfigureAwait(false);
+        }
+        catch when (!IsEndReported)
+        {
+            // Other classes would wait for a first test that never comes.
+            await RunOutsideAsync(SetUp.Servers.CloseAsync).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Notes that its code has got an address. Other classes can now wait for those servers before their code begins.</summary>
+    internal void NoteAddressGiven()
+    {
+        if (SetUp.Servers.IsHoldingAny)
+        {
+            SetUp.Observer.LetOthersBegin();
+        }
+    }
+
+    /// <summary>Ends the set-up for a test. The applications that the adapter starts for the first one are a part of the set-up.</summary>
+    /// <param name="testClass">The class of the test.</param>
+    /// <param name="arguments">The arguments of its constructor.</param>
+    /// <param name="applications">The applications.</param>
+    internal Task PrepareTestAsync(Type testClass, IEnumerable<object?> arguments, PendingApplications applications)
+    {
+        lock (_lock)
+        {
+            return _firstTest ??= Task.Run(async () =>
+            {
+                _parent?.EndSetUp();
+                await SetUp.Observer.WaitForTurnAsync(canBeFirst: false).ConfigureAwait(false);
+                await StartInSetUpAsync([.. applications.Fixtures], applications.StartAsync).ConfigureAwait(false);
+                var shared = arguments.Where(argument => !_description.FixtureTypes.Contains(argument?.GetType())).ToList();
+                await RunOutsideAsync(() => EndSetUpAsync(testClass, shared)).ConfigureAwait(false);
+            });
+        }
+    }
+
+    internal bool MustIsolate(ITopologyFixture fixture) => fixture.TestBed is { } testBed && MustIsolate(fixture, testBed);
+
+    /// <summary>Gives its code the servers of those fixtures that tests outside of the scope use too.</summary>
+    internal async Task TakeAsync(List<ITopologyFixture> fixtures, bool isBeforeCode = false)
+    {
+        var testBeds = new List<TestBed>();
+        foreach (var fixture in fixtures)
+        {
+            if (fixture.TestBed is { } testBed && MustIsolate(fixture, testBed))
+            {
+                _taken[fixture] = true;
+                testBeds.Add(testBed);
+            }
+        }
+
+        // Code that asks for servers which cannot be used gets the exception then, and so does each test.
+        await SetUp.Servers.OpenAsync(testBeds, isBeforeCode).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private static SetUpAccess Shorter(SetUpAccess first, SetUpAccess second) => first > second ? first : second;
+
+    private static void Block(Func<Task> workAsync) => RunOutsideAsync(workAsync).GetAwaiter().GetResult();
+
+    /// <summary>A class whose set-up has failed runs no test whose output could name the cause.</summary>
+    private void WarnIfSetUpLackedData()
+    {
+        if (!_description.IsClass || _firstTest is not null)
+        {
+            return;
+        }
+
+        foreach (var testBed in _taken.Keys.Select(fixture => fixture.TestBed).OfType<TestBed>().Distinct())
+        {
+            if (SetUp.Servers.Find(testBed) is not { TestBed.IsDisposed: false } lease)
+            {
+                continue;
+            }
+
+            foreach (var cause in SetUpDoubts.ListPossibleCauses(testBed, SetUp, lease.Start))
+            {
+                Run.Warn($"[{testBed.Topology.Name}] no test of {SetUp.Name} ran. If its set-up failed, a possible cause is that {cause}");
+            }
+        }
+    }
+
+    private async Task EndSetUpAsync(Type testClass, IReadOnlyList<object?> sharedArguments)
+    {
+        try
+        {
+            await SetUp.Servers.EndSetUpAsync(testClass, sharedArguments).ConfigureAwait(false);
+        }
+        finally
+        {
+            SetUp.Observer.LetOthersBegin();
+        }
+    }
+
+    private async Task StartInSetUpAsync(List<ITopologyFixture> fixtures, Func<Task> startApplicationsAsync)
+    {
+        // Where no set-up has had the servers, the first test captures the baseline with the startup in it.
+        fixtures.RemoveAll(fixture => fixture.TestBed is not { } testBed || !SetUpData.Of(testBed).IsInUse);
+        if (fixtures.Count == 0 || !_description.IsClass)
+        {
+            return;
+        }
+
+        SetUp.Phase = SetUpPhase.SettingUp;
+        await RunOutsideAsync(() => TakeAsync(fixtures)).ConfigureAwait(false);
+        Follow(() => this);
+
+        // Each test awaits the starts again, and fails with their exception.
+        await startApplicationsAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Returns whether the tests must have a fixture, because the set-up has asked for it or has data there.</summary>
+    private bool IsTied(ITopologyFixture fixture) => fixture is { NeedsLease: true, TestBed: { } testBed }
+        && (_used.ContainsKey(fixture) || SetUp.Servers.Find(testBed) is { HasProvenWrites: true } or { Start.Inherited.Count: > 0 });
+}

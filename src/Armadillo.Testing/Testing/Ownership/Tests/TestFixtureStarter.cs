@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Armadillo.Testing.Adapters;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>Finds and starts the fixtures of each test of a run, and ends the set-up of its class.</summary>
+internal sealed class TestFixtureStarter(AssemblyRun run)
+{
+    private readonly ConcurrentDictionary<Assembly, IReadOnlyCollection<Type>> _assemblyFixtureTypes = [];
+
+    public async Task<TestFixtures> StartAsync(Type testClass, IReadOnlyList<object?> arguments, SetUpScope? setUp)
+    {
+        await StartAssemblyFixturesAsync(testClass).ConfigureAwait(false);
+        var declared = await StartFixturesAsync(testClass, arguments).ConfigureAwait(false);
+        var applications = run.Observer.FindApplications(testClass, arguments);
+        if (setUp is { IsPreparedForTests: false, FollowsConstructor: false })
+        {
+            await setUp.PrepareTestAsync(testClass, arguments, applications).ConfigureAwait(false);
+        }
+
+        await applications.StartAsync().ConfigureAwait(false);
+        var held = run.FindOwnedFixtures(setUp, testClass.Assembly).Concat(setUp?.TiedFixtures ?? []);
+        return run.Observer.Complete(new TestFixtures(testClass, arguments, declared, [.. held.Except(declared)]) { SetUp = setUp });
+    }
+
+    /// <summary>
+    /// Starts the fixtures that the framework has created for the whole assembly. A test that does not ask for one may still depend on it.
+    /// </summary>
+    private Task StartAssemblyFixturesAsync(Type testClass) => Task.WhenAll(_assemblyFixtureTypes
+        .GetOrAdd(testClass.Assembly, static (_, type) => TestClasses.GetFixturesDeclaredByAssembly(type), testClass)
+        .Select(type => run.Fixtures.FirstOrDefault(fixture => fixture.GetType() == type)?.StartForAssemblyAsync() ?? Task.CompletedTask));
+
+    /// <summary>Starts the fixtures of the test class: those that the framework has created, and those that it does not know.</summary>
+    private async Task<IReadOnlyList<ITopologyFixture>> StartFixturesAsync(Type testClass, IReadOnlyList<object?> arguments)
+    {
+        var fixtures = arguments.OfType<ITopologyFixture>().Union(await StartRunFixturesAsync(testClass).ConfigureAwait(false)).ToList();
+        foreach (var type in TestClasses.GetUndeclaredFixtures(testClass).Where(type => !fixtures.Any(type.IsInstanceOfType)))
+        {
+            fixtures.Add(await run.SharedFixtures.StartAsync(type).ConfigureAwait(false));
+        }
+
+        await AddDeclaredAsync(TestClasses.GetDeclaredFixtures(testClass)).ConfigureAwait(false);
+        if (fixtures.Count == 0 && TestClasses.GetConstructorParameters(testClass).Count > 0)
+        {
+            // Declarations on the class take precedence, and a class that asks for nothing needs no topology.
+            await AddDeclaredAsync(TestClasses.GetFixturesDeclaredByAssembly(testClass)).ConfigureAwait(false);
+        }
+
+        if (fixtures.Count == 0)
+        {
+            fixtures.AddRange(await run.OwnFixtures.StartAsync(testClass.Assembly).ConfigureAwait(false));
+        }
+
+        await Task.WhenAll(fixtures.Select(fixture => fixture.StartAsync())).ConfigureAwait(false);
+        return fixtures;
+
+        async Task AddDeclaredAsync(IEnumerable<Type> fixtureTypes)
+        {
+            foreach (var type in fixtureTypes.Where(type => !fixtures.Any(type.IsInstanceOfType)))
+            {
+                // Frameworks do not show which instance belongs to a class that does not ask for it. When classes that run in parallel have
+                // declared the same type, they use one that lives as long as the assembly.
+                switch (run.Fixtures.Where(type.IsInstanceOfType).ToList())
+                {
+                    case [var fixture]:
+                        fixtures.Add(fixture);
+                        break;
+                    case [var model, ..]:
+                        fixtures.Add(await run.SharedFixtures.StartAsync(type, model).ConfigureAwait(false));
+                        break;
+                }
+            }
+        }
+    }
+
+    /// <summary>Starts the fixtures of the run, and returns those that a class asks for in its constructor.</summary>
+    private async Task<IEnumerable<ITopologyFixture>> StartRunFixturesAsync(Type testClass)
+    {
+        var fixtures = await run.OwnFixtures.StartAsync(testClass.Assembly).ConfigureAwait(false);
+        if (fixtures.Length == 0)
+        {
+            return [];
+        }
+
+        var toFramework = TestClasses.GetDeclaredFixtures(testClass).Concat(TestClasses.GetFixturesDeclaredByAssembly(testClass));
+        if (toFramework.Intersect(fixtures.Select(fixture => fixture.GetType())).FirstOrDefault() is { } twice)
+        {
+            throw new InvalidOperationException($"{testClass.Name} would have two instances of {twice.Name}: one from the test framework, "
+                + "and one from AssemblyWideFixture. Remove either declaration; a constructor can ask for an assembly-wide fixture.");
+        }
+
+        var types = TestClasses.GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
+        return fixtures.Where(fixture => types.Contains(fixture.GetType()));
+    }
+}

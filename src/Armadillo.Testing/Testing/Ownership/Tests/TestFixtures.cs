@@ -1,0 +1,22 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Hosts;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>The running fixtures that are tied to a test when it begins.</summary>
+/// <param name="TestClass">The class of the test.</param>
+/// <param name="Arguments">What the framework gives to the class, such as its class and collection fixtures.</param>
+/// <param name="Declared">The fixtures that the class asks for or declares.</param>
+/// <param name="Held">The other fixtures that it can use, such as those of its set-ups and of the run.</param>
+internal sealed record TestFixtures(
+    Type TestClass, IReadOnlyList<object?> Arguments, IReadOnlyList<ITopologyFixture> Declared, IReadOnlyList<ITopologyFixture> Held)
+{
+    /// <summary>Whether an earlier test has used a fixture that no search finds, so that this test may use further ones.</summary>
+    public bool ExpectsFirstUse { get; init; }
+
+    /// <summary>The set-up of the class; null when the adapter knows none.</summary>
+    public SetUpScope? SetUp { get; init; }
+
+    /// <summary>Finds the applications that the test shares with others; null without inference.</summary>
+    public ISharedApplications? SharedApplications { get; init; }
+}

@@ -1,0 +1,14 @@
+namespace Armadillo.Testing.TestLifetime;
+
+/// <summary>The set-ups around a test, as its steps see them.</summary>
+internal interface ITestSetUps
+{
+    /// <summary>The set-ups as owners of failure points, outermost first.</summary>
+    IReadOnlyList<object> Owners { get; }
+
+    /// <summary>Returns the step that checks which of their data the test starts with.</summary>
+    TestStep CreateDataCheck(TopologyLease lease);
+
+    /// <summary>Returns the names of those whose failure points were set on servers that have been replaced.</summary>
+    IEnumerable<string> ListWithLostPoints(TopologyLease lease);
+}

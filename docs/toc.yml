@@ -60,6 +60,8 @@
       href: data/migration-folders.md
     - name: Set-up of a class
       href: data/class-set-up.md
+    - name: Inference
+      href: data/inference.md
     - name: Sharing
       href: data/sharing.md
 - name: Faults and failures

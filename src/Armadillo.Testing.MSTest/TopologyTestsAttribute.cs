@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.MSTest;
 using Armadillo.Testing.MSTest.Running;
 
 namespace Armadillo.Testing;

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.TUnit;
+using TUnit.Core.Interfaces;
 
 namespace Armadillo.Testing;
 
@@ -23,15 +24,20 @@ namespace Armadillo.Testing;
 /// </remarks>
 [AttributeUsage(AttributeTargets.Assembly)]
 [SuppressMessage("Usage", "TUnit0028", Justification = "The services belong to the assembly.")]
-public sealed class ArmadilloTestsAttribute() : ClassConstructorAttribute(typeof(ScopedClassConstructor))
+public sealed class ArmadilloTestsAttribute() : ClassConstructorAttribute(typeof(ScopedClassConstructor)), IHookRegisteredEventReceiver
 {
     /// <summary>A class with a public parameterless constructor that implements <see cref="IAssemblyServices"/>. Default: none.</summary>
     public Type? Services { get; set; }
 
     /// <summary>The runs of all test assemblies.</summary>
-    internal static AssemblyRuns Runs { get; } =
-        new(Console.WriteLine, static assembly => assembly.GetCustomAttribute<ArmadilloTestsAttribute>()?.Services)
-        {
-            SetUpsFollowConstructors = true,
-        };
+    internal static AssemblyRuns Runs { get; } = new(Console.WriteLine, static assembly => assembly.GetCustomAttribute<ArmadilloTestsAttribute>()?.Services);
+
+    /// <summary>After the executors of the user.</summary>
+    int IEventReceiver.Order => int.MaxValue;
+
+    ValueTask IHookRegisteredEventReceiver.OnHookRegistered(HookRegisteredContext context)
+    {
+        ClassHookExecutor.Wrap(context);
+        return ValueTask.CompletedTask;
+    }
 }

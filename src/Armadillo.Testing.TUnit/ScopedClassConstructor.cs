@@ -12,12 +12,12 @@ namespace Armadillo.Testing.TUnit;
 /// instance among the data rows of a test, so it has no state.
 /// </summary>
 internal sealed class ScopedClassConstructor
-    : IClassConstructor, ITestRegisteredEventReceiver, ITestStartEventReceiver, ITestEndEventReceiver, ILastTestInAssemblyEventReceiver
+    : IClassConstructor, ITestRegisteredEventReceiver, ITestStartEventReceiver, ITestEndEventReceiver,
+        ILastTestInClassEventReceiver, ILastTestInAssemblyEventReceiver
 {
     /// <summary>Runs when TUnit registers the tests, and so before any hook of a class.</summary>
-    static ScopedClassConstructor() => SetUpScope.DefaultFinder = static () =>
-        ArmadilloTestsAttribute.Runs.FindScope(ClassHookContext.Current?.ClassType)
-        ?? ClassSetUpMethods.FindScope(ArmadilloTestsAttribute.Runs, static method => method.GetCustomAttributesData().Any(IsBeforeClass));
+    static ScopedClassConstructor() => SetUpScope.DefaultFinder = static () => ClassSetUpMethods.FindScope(
+        ArmadilloTestsAttribute.Runs, static method => method.GetCustomAttributesData().Any(IsBeforeClass));
 
     /// <summary>After all attributes and hooks of the user.</summary>
     public int Order => int.MaxValue;
@@ -85,6 +85,12 @@ internal sealed class ScopedClassConstructor
             _ => TestOutcome.Failed,
         };
         TestProblems.ThrowIfAny(await run.Scope!.EndAsync(outcome, context.Execution.Result?.Exception).ConfigureAwait(false));
+    }
+
+    public ValueTask OnLastTestInClass(ClassHookContext context, TestContext testContext)
+    {
+        ArmadilloTestsAttribute.Runs.EndScope(context.ClassType);
+        return ValueTask.CompletedTask;
     }
 
     public ValueTask OnLastTestInAssembly(AssemblyHookContext context, TestContext testContext) => ArmadilloTestsAttribute.Runs.StopAsync(context.Assembly);

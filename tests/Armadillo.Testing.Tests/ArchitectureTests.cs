@@ -84,6 +84,25 @@ public sealed partial class ArchitectureTests
             .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
 
     [Fact]
+    public void Nothing_depends_on_the_inference() => Assert.DoesNotContain(
+        FindUses(Path.Combine(_sources, "Armadillo.Testing")), folder => folder.Value.ContainsKey("Testing/Inference"));
+
+    /// <summary>Users say what they mean with a declaration. A new entry needs a reason that is not to guess that.</summary>
+    [Fact]
+    public void Only_the_listed_files_read_IL_stacks_or_private_members()
+    {
+        var listed = File.ReadLines(Path.Combine(Path.GetDirectoryName(GetThisFilePath())!, "CodeReaders.txt"))
+            .Where(line => line is not ("" or ['#', ..])).Select(line => line.Split(": ", 2)).ToList();
+        var found = Directory.GetDirectories(_sources).SelectMany(FindFiles)
+            .Where(path => CodeReading().IsMatch(CommentsAndStrings().Replace(File.ReadAllText(path), " ")))
+            .Select(Path.GetFileNameWithoutExtension).ToList();
+
+        Assert.All(listed, entry => Assert.True(entry is [_, [_, ..]], $"{entry[0]} has no reason."));
+        Assert.Empty(found.Except(listed.Select(entry => entry[0])));
+        Assert.Empty(listed.Select(entry => entry[0]).Except(found));
+    }
+
+    [Fact]
     public void Folders_of_a_project_have_no_circular_dependencies()
     {
         foreach (var project in Directory.GetDirectories(_sources))
@@ -224,6 +243,10 @@ public sealed partial class ArchitectureTests
 
     [GeneratedRegex("arango|postgres|pgbouncer|redis|rabbitmq|mariadb|mongo", RegexOptions.IgnoreCase)]
     private static partial Regex KitNames();
+
+    [GeneratedRegex(@"NonPublic|nonPublic|UnsafeAccessor|skipVisibility|GetRuntime(Fields|Methods|Properties)|\.DeclaredFields"
+        + @"|new (System.Diagnostics.)?StackTrace\(|Environment.StackTrace|GetMethodBody|\b(IlReader|CallGraph|CallStack|StaticFields)\b")]
+    private static partial Regex CodeReading();
 
     [GeneratedRegex("(?<!:)//.*")]
     private static partial Regex Comment();

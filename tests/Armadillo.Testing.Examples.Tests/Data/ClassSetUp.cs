@@ -47,6 +47,40 @@ public sealed class EmptyClubTests(Club club)
 #endregion
 
 #region docs/data/class-set-up.md
+public sealed class WithPrices(Club club) : IAsyncLifetime
+{
+    public async Task InitializeAsync()
+    {
+        await club.OnceAsync("prices", SeedPricesAsync);        // for every class that makes this call
+        club.Execute("INSERT INTO members VALUES ('Ada')");     // for this class only
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    private async Task SeedPricesAsync(CancellationToken token)
+    {
+        await using var source = NpgsqlDataSource.Create(club.ConnectionString);
+        await using var command = source.CreateCommand("CREATE TABLE prices AS SELECT 10 AS amount");
+        await command.ExecuteNonQueryAsync(token);
+    }
+}
+#endregion
+
+[Collection("club")]
+public sealed class FeeTests(Club club) : IClassFixture<WithPrices>
+{
+    [Fact]
+    public void The_class_has_the_prices_and_one_member() => Assert.Equal(1L, club.Execute("SELECT count(*) FROM prices, members"));
+}
+
+[Collection("club")]
+public sealed class InvoiceTests(Club club) : IClassFixture<WithPrices>
+{
+    [Fact]
+    public void The_class_has_the_prices_and_one_member() => Assert.Equal(1L, club.Execute("SELECT count(*) FROM prices, members"));
+}
+
+#region docs/data/inference.md
 public sealed class WithCountries
 {
     private static bool _isSeeded;

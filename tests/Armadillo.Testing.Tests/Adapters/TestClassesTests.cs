@@ -1,4 +1,4 @@
-using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Ownership;
 
 namespace Armadillo.Testing.Tests.Adapters;
 

@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Reflection.Emit;
-using Armadillo.Testing.Fixtures;
+using Armadillo.Testing.Ownership;
 using Xunit.Sdk;
 
 namespace Armadillo.Testing.Tests.Fixtures;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Armadillo.Testing.CompiledCode;
 using Armadillo.Testing.Inference;
 
 namespace Armadillo.Testing.Tests.RunOnce;

@@ -34,6 +34,23 @@ public sealed class RequestLogTests() : TestsInDirectory("armadillo-tests-")
         Assert.Equal(["401, sent without credentials", "401, sent with a bearer token"], topology.Parts.Requests.Requests.Select(request => request.Result));
     }
 
+    [Fact]
+    public async Task Only_requests_to_the_servers_of_a_topology_get_a_trace_header()
+    {
+        await using var provider = CreateProvider();
+        await using var topology = await provider.GetRequiredService<ITopologyStarter>().StartAsync(Topology(CreateServer(status: 200)));
+        using var client = new HttpClient(new SocketsHttpHandler { ConnectCallback = (_, _) => throw new IOException("not connected") });
+        using var ours = new HttpRequestMessage(HttpMethod.Get, topology["web"].Endpoint);
+        using var foreign = new HttpRequestMessage(HttpMethod.Get, "http://127.0.0.1:9/");
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.SendAsync(ours));
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.SendAsync(foreign));
+
+        Assert.EndsWith("-01", Assert.Single(ours.Headers.GetValues("traceparent")), StringComparison.Ordinal);
+        Assert.False(foreign.Headers.Contains("traceparent"));
+        Assert.True(Assert.Single(topology.Parts.Requests.Requests).HasFailed);
+    }
+
     private static InstanceSpec CreateServer(int status) => Shell("web", "") with
     {
         Program = Workbench.MisbehaverPath,

@@ -84,14 +84,3 @@ internal sealed class AlwaysEnabledLogger : ILoggerProvider, ILogger
     {
     }
 }
-
-/// <summary>Gives each fixture its own root directory below the one that the outer suite inspects.</summary>
-internal static class ScenarioRoot
-{
-    public static void Use(IServiceCollection services, string scenario)
-    {
-        var root = Environment.GetEnvironmentVariable("SCENARIO_ROOT")
-            ?? throw new InvalidOperationException("These scenarios are run by an outer suite, which sets SCENARIO_ROOT.");
-        services.Configure<ArmadilloOptions>(options => options.RootDirectory = Directory.CreateDirectory(Path.Combine(root, scenario)).FullName);
-    }
-}

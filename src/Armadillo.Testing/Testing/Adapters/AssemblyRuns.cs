@@ -13,12 +13,20 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
 {
     private readonly ConcurrentDictionary<Assembly, Lazy<AssemblyRun>> _runs = new();
 
-    /// <summary>Whether the framework runs the set-up of a class after the constructor of its first test. Default: false.</summary>
-    public bool SetUpsFollowConstructors { get; init; }
-
     /// <summary>Returns the scope of a class; <see langword="null"/> in a suite that relies on inference alone.</summary>
     /// <param name="testClass">The class that the framework is running; <see langword="null"/> when it names none.</param>
     public SetUpScope? FindScope(Type? testClass) => testClass is null ? null : Get(testClass.Assembly).SetUps.FindDeclared(testClass);
+
+    /// <summary>Ends the scope of <see cref="FindScope"/> after the last test and the teardown of its class.</summary>
+    /// <param name="testClass">The class.</param>
+    public void EndScope(Type testClass)
+    {
+        ArgumentNullException.ThrowIfNull(testClass);
+        if (_runs.TryGetValue(testClass.Assembly, out var run))
+        {
+            run.Value.SetUps.FindDeclared(testClass)?.End();
+        }
+    }
 
     /// <summary>The run of an assembly.</summary>
     /// <param name="assembly">The assembly.</param>
@@ -41,7 +49,6 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
     {
         var run = new AssemblyRun(writeProgress, getServicesType(assembly)) { CanSweepSuite = false };
         run.SetUps.AreCreatedOnDemand = true;
-        run.SetUps.FollowConstructors = SetUpsFollowConstructors;
         EarlyFixtures.MoveTo(run);
         return run;
     }

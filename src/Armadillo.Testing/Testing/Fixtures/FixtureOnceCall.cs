@@ -33,7 +33,7 @@ internal sealed class FixtureOnceCall(FixtureAccess access, FixtureResets resets
 
         if (lease is not null)
         {
-            return await access.CurrentTest!.Loans.RunOnceAsync(lease, call).ConfigureAwait(false);
+            return await access.CurrentTest!.OnceCalls.RunAsync(lease, call).ConfigureAwait(false);
         }
 
         if (scope is { SetUp.Phase: SetUpPhase.SettingUp } && scope.MustIsolate(fixture, testBed))

@@ -12,9 +12,6 @@ internal sealed class RunSetUps(AssemblyRun run)
     private readonly ConcurrentDictionary<Type, SetUpScope> _claimed = [];
     private readonly ConcurrentDictionary<Type, SetUp> _withoutScope = [];
 
-    /// <summary>Whether the framework runs the set-up of a class after the constructor of its first test.</summary>
-    public bool FollowConstructors { get; set; }
-
     /// <summary>Whether the adapter leaves it to the run to create the scopes of classes.</summary>
     public bool AreCreatedOnDemand { get; set; }
 
@@ -53,8 +50,7 @@ internal sealed class RunSetUps(AssemblyRun run)
 
         return _claimed.GetOrAdd(testClass, type => new(run, parent: null, new SetUpDescription(type.Name, type) { IsClass = true })
         {
-            Access = FollowConstructors ? SetUpAccess.None : SetUpAccess.SetUpOnly,
-            FollowsConstructor = FollowConstructors,
+            Access = SetUpAccess.SetUpOnly,
             IsEndReported = false,
         });
     }

@@ -47,15 +47,6 @@ internal sealed class SetUpHolds(LeaseQueue queue)
         }
     }
 
-    /// <returns>False when it was not borrowed.</returns>
-    public bool TryGiveBack(TestBed testBed)
-    {
-        lock (_lock)
-        {
-            return _borrowed.Remove(testBed);
-        }
-    }
-
     /// <summary>Waits for a test bed, unless that would be a deadlock.</summary>
     public async Task<bool> TryEnterAsync(TestBed testBed)
     {

@@ -74,10 +74,7 @@ public sealed class SetUpScope
 
     internal bool IsClass => _description.IsClass;
 
-    /// <summary>Whether its code runs when the first test has begun, and so borrows the servers from that test.</summary>
-    internal bool FollowsConstructor { get; init; }
-
-    /// <summary>Whether the adapter calls <see cref="End"/>, also after a set-up that has failed.</summary>
+    /// <summary>Whether the adapter is sure to call <see cref="End"/>, also after a set-up that has failed.</summary>
     internal bool IsEndReported { get; init; } = true;
 
     internal bool IsWholeRun => _description.IsWholeRun;

@@ -14,7 +14,7 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
         await StartAssemblyFixturesAsync(testClass).ConfigureAwait(false);
         var declared = await StartFixturesAsync(testClass, arguments).ConfigureAwait(false);
         var applications = run.Observer.FindApplications(testClass, arguments);
-        if (setUp is { IsPreparedForTests: false, FollowsConstructor: false })
+        if (setUp is { IsPreparedForTests: false })
         {
             await setUp.PrepareTestAsync(testClass, arguments, applications).ConfigureAwait(false);
         }

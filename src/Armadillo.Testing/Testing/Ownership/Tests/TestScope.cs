@@ -41,7 +41,7 @@ public sealed class TestScope
             SetUp = fixtures.SetUp?.SetUp ?? assemblyRun.SetUps.FindWithoutScope(fixtures.TestClass),
         };
         SetUp = fixtures.SetUp;
-        Loans = new TestLoans(assemblyRun, Leases, run.Test.DisplayName);
+        OnceCalls = new TestOnceCalls(assemblyRun, Leases, run.Test.DisplayName);
         _failurePoints = new LocalFailurePoints(
             assemblyRun.Services.GetRequiredService<TimeProvider>(), NoteOnTimelines, assemblyRun.GetDeadline)
         {
@@ -58,7 +58,7 @@ public sealed class TestScope
 
     internal TestLeases Leases { get; }
 
-    internal TestLoans Loans { get; }
+    internal TestOnceCalls OnceCalls { get; }
 
     internal Type TestClass => _fixtures.TestClass;
 
@@ -103,7 +103,7 @@ public sealed class TestScope
     /// <summary>Ends the set-up of the class, for a framework that runs it after the first test has begun.</summary>
     public async Task EndClassSetUpAsync()
     {
-        if (SetUp is { FollowsConstructor: false } || _assemblyRun.SetUps.Find(_fixtures.TestClass) is not { } setUp)
+        if (SetUp is not null || _assemblyRun.SetUps.Find(_fixtures.TestClass) is not { } setUp)
         {
             return;
         }
@@ -112,7 +112,6 @@ public sealed class TestScope
         Leases.SetUp = setUp.SetUp;
         await setUp.PrepareTestAsync(_fixtures.TestClass, [.. _fixtures.Arguments, .. _fixtures.Declared], PendingApplications.None)
             .ConfigureAwait(false);
-        await Loans.TakeBackAsync(setUp.SetUp).ConfigureAwait(false);
         await Task.WhenAll(Leases.All.Select(lease => HeldPointsOn.TurnOnAsync(lease, CancellationToken))).ConfigureAwait(false);
     }
 
@@ -183,7 +182,7 @@ public sealed class TestScope
             await end.Problems.TryAsync(() => Task.Run(() => sweep.EndTestAsync(this, hasFailed, end.Problems))).ConfigureAwait(false);
         }
 
-        await Loans.EndAsync(end.Problems).ConfigureAwait(false);
+        await OnceCalls.EndAsync(end.Problems).ConfigureAwait(false);
         await Leases.EndAsync(end, hasRun: true).ConfigureAwait(false);
 
         // A test that has only created a database on a fixture has no lease, whose steps would have done this.
@@ -234,11 +233,6 @@ public sealed class TestScope
             scope._services.ThrowIfResourceIsAmbiguous(requests.Select(request => request.TestBed));
             await TestSteps.BeginAsync(scope.Leases.All).ConfigureAwait(false);
             assemblyRun.SuiteSweep?.BeginTest(scope, run.Test);
-            if (fixtures.SetUp is { FollowsConstructor: true, IsPreparedForTests: false } pending)
-            {
-                scope.Loans.LendTo(pending.SetUp);
-            }
-
             return scope;
         }
         catch (Exception e)

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 
-namespace Armadillo.Testing.MSTest.Running;
+namespace Armadillo.Testing.MSTest;
 
 /// <summary>Asks MSTest which class the calling code belongs to.</summary>
 internal static class RunningClass

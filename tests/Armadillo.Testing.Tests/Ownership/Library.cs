@@ -1,0 +1,26 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Scenarios;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.Tests.Ownership;
+
+/// <summary>A shelf that begins with an atlas.</summary>
+internal class Library : ShelfFixture
+{
+    public static AssemblyRun CreateRun(InferenceMode mode, Action<string>? warn = null) =>
+        new(static _ => { }, configure: services => services.Configure<TestOptions>(options => options.Inference = mode))
+        {
+            Warn = warn ?? Assert.Fail,
+        };
+
+    public Task AddAsync(string book) => Task.Run(() => Shelf.Add(book));
+
+    public Task AddOnceAsync(string book) => this.OnceAsync(book, _ => AddAsync(book));
+
+    public Task ExpectAsync(params string[] books) => Task.Run(() => Shelf.CheckAndChange(["atlas", .. books]));
+
+    protected override void ConfigureServices(IServiceCollection services)
+    {
+    }
+}

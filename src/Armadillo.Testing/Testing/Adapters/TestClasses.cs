@@ -62,6 +62,12 @@ internal static class TestClasses
             return false;
         }
 
+        if (fixtures.Any(fixture => fixture is IFixtureWrapper && fixture.TestBed == testBed))
+        {
+            // Its application writes to the servers' own databases.
+            return false;
+        }
+
         if (testBed.Topology.Plan.Spec.Parts.Any(part => part.Source is ITopologySpec { IsFixtureExclusive: true })
             && fixtures.Any(fixture => fixture.TestBed == testBed && types.Exists(type => type.IsInstanceOfType(fixture))))
         {

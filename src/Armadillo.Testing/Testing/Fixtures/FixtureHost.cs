@@ -98,6 +98,15 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         }
     }
 
+    /// <summary>Makes the calling code a part of the start, if that is in progress.</summary>
+    public void JoinStart()
+    {
+        if (_state == FixtureState.Starting)
+        {
+            _isCallerStarting.Value = true;
+        }
+    }
+
     /// <summary>Cancels a start that is in progress, and stops or returns the topology.</summary>
     public async Task StopAsync()
     {

@@ -219,6 +219,8 @@ public abstract record ArangoSpec : ITopologySpec
     string? ITopologySpec.FindProgram(string name) =>
         InstalledProgram.TryFindBeside(Arangod is { IsEmulator: false } ? Arangod.Program : null, name);
 
+    ITopologySpec ITopologySpec.WithResetByDefault() => this with { ResetData = _resetData ?? true };
+
     void ITopologySpec.AddServices(IServiceCollection services) => services.AddArangoDb();
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services

@@ -104,6 +104,13 @@ public abstract class SharedScenarioTests(SuiteRun run)
     }
 
     [Fact]
+    public void A_web_fixture_keeps_its_startup_and_logs_to_the_test()
+    {
+        Assert.Equal(["Passed", "Passed"], run.GetOutcomes("WebApplications."));
+        Assert.Contains("/notes/second", run["WebApplications.B_finds_the_baseline"].Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_fixture_is_reset_whether_a_test_asks_for_it_or_not()
     {
         Assert.Equal(["Passed", "Passed", "Passed"], run.GetOutcomes("Resetting."));

@@ -65,6 +65,36 @@ internal static partial class Placeholders
         text,
         match => IsList(match) || NamesServer(match, context.Instances) ? Fill(match, context.Self, context.Instances) : match.Value);
 
+    /// <summary>Replaces the placeholders that name a server, for a client that is no instance. Other text in braces stays.</summary>
+    /// <exception cref="SpecException">A placeholder asks an unknown server for a value that servers offer, or the reverse.</exception>
+    public static string FillForClient(string text, IReadOnlyList<InstanceAllocation> instances) => Pattern().Replace(text, match =>
+    {
+        var namesValue = IsReference(match) && instances.Any(instance => instance.Access.ContainsKey(ToReference(match).Value));
+        if (!namesValue && !IsList(match) && !NamesServer(match, instances))
+        {
+            return match.Value;
+        }
+
+        if (IsEscaped(match))
+        {
+            return match.Value[1..^1];
+        }
+
+        if (IsList(match))
+        {
+            return FillList(match, instances);
+        }
+
+        var reference = ToReference(match);
+        var names = instances.Select(instance => instance.Name).ToList();
+        if (reference.FindServer(names) is not { } name)
+        {
+            throw new SpecException(match.Value, [$"No server is named '{reference.Server}'. There are: {string.Join(", ", names)}."]);
+        }
+
+        return reference.Resolve(instances[names.IndexOf(name)]);
+    });
+
     private static string Fill(string text, InstanceAllocation instance, IReadOnlyList<InstanceAllocation> instances) =>
         Pattern().Replace(text, match => Fill(match, instance, instances));
 

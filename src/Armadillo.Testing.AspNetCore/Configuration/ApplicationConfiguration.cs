@@ -1,0 +1,194 @@
+using System.Collections.Concurrent;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Configuration.Memory;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Primitives;
+
+namespace Armadillo.Testing.AspNetCore.Configuration;
+
+/// <summary>
+/// Puts the values of the fixture above all sources of one application, and refuses the connection strings that are left. Only what test
+/// code states itself ranks higher: <c>UseSetting</c> and <c>AddInMemoryCollection</c>.
+/// </summary>
+internal sealed class ApplicationConfiguration
+{
+    private readonly FixtureSettings _settings;
+    private readonly IWebHostBuilder _webHost;
+    private readonly HashSet<string> _fixtureKeys = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentDictionary<string, string?> _testValues = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>What <c>GetSetting</c> returns without a call of <c>UseSetting</c>.</summary>
+    private readonly IConfiguration _inherited = new ConfigurationBuilder().AddEnvironmentVariables("ASPNETCORE_").Build();
+    private List<IConfigurationSource> _applicationSources = [];
+    private volatile bool _isChecked;
+    private volatile string? _refusal;
+
+    /// <summary>Must be created before test code configures the builder.</summary>
+    public ApplicationConfiguration(FixtureSettings settings, IWebHostBuilder webHost)
+    {
+        _settings = settings;
+        _webHost = webHost;
+        webHost.ConfigureAppConfiguration((_, configuration) =>
+        {
+            _applicationSources = [.. configuration.Sources];
+            if (configuration is ConfigurationManager manager)
+            {
+                RefuseIfOwnValueWasVisible(manager);
+            }
+        });
+    }
+
+    public void AddFixtureSettings()
+    {
+        foreach (var (key, value) in _settings.Resolve())
+        {
+            _fixtureKeys.Add(key);
+            if (!HasSetting(key))
+            {
+                _webHost.UseSetting(key, value);
+            }
+        }
+    }
+
+    public void AddTestSources(IEnumerable<IConfigurationSource> sources)
+    {
+        foreach (var (key, value) in sources.OfType<MemoryConfigurationSource>().SelectMany(source => source.InitialData ?? []))
+        {
+            _testValues[key] = value;
+        }
+    }
+
+    public IHost Build(IHostBuilder host)
+    {
+        host.ConfigureAppConfiguration((context, configuration) =>
+        {
+            AddTestSources(configuration.Sources.Except(_applicationSources));
+            configuration.Add(new TopSource(this, () => (IConfigurationRoot)context.Configuration));
+        });
+        host.ConfigureServices((context, _) =>
+        {
+            RefuseUnreplaced((IConfigurationRoot)context.Configuration);
+            _isChecked = true;
+        });
+        return EarlyConfiguration.Build(host, _webHost, StayOnTop);
+    }
+
+    public void ThrowIfRefused()
+    {
+        if (_refusal is not null)
+        {
+            throw new InvalidOperationException(_refusal);
+        }
+    }
+
+    private static IEnumerable<string> ListKeys(IConfigurationSection section) =>
+        section.GetChildren().SelectMany(child => ListKeys(child).Prepend(child.Path));
+
+    private static bool IsConfigured(IConfigurationRoot configuration, string key)
+    {
+        foreach (var provider in configuration.Providers.Where(provider => provider is not TopSource).Reverse())
+        {
+            if (provider.TryGet(key, out var value))
+            {
+                return !string.IsNullOrWhiteSpace(value);
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>The manager reports each new source before the application can read from it.</summary>
+    private void StayOnTop(ConfigurationManager manager)
+    {
+        AddSource();
+        ChangeToken.OnChange(((IConfiguration)manager).GetReloadToken, AddSource);
+
+        void AddSource()
+        {
+            // Moving the earlier source would reload all others.
+            if (manager.Sources is not [.., TopSource])
+            {
+                manager.Sources.Add(new TopSource(this, () => manager));
+            }
+        }
+    }
+
+    private bool HasSetting(string key) => _webHost.GetSetting(key) != _inherited[key];
+
+    private bool TryGetReplacement(string key, out string? value)
+    {
+        value = null;
+        var isOfFixture = _fixtureKeys.Contains(key);
+        if (!isOfFixture && !FixtureSettings.IsConnectionString(key))
+        {
+            return false;
+        }
+
+        if (_testValues.TryGetValue(key, out value))
+        {
+            return true;
+        }
+
+        value = _webHost.GetSetting(key);
+        return isOfFixture || HasSetting(key);
+    }
+
+    private bool IsUnreplaced(IConfigurationRoot configuration, string key) =>
+        !TryGetReplacement(key, out _) && !_settings.IsKept(key) && IsConfigured(configuration, key);
+
+    private void RefuseUnreplaced(IConfigurationRoot configuration)
+    {
+        var keys = ListKeys(configuration.GetSection(FixtureSettings.Section)).Where(key => IsUnreplaced(configuration, key)).ToList();
+        if (keys.Count > 0)
+        {
+            _refusal = _settings.DescribeUnreplaced(keys);
+        }
+
+        ThrowIfRefused();
+    }
+
+    /// <summary>A builder that gets no arguments, or that runs no hosting startups, is out of reach until <c>Build</c>.</summary>
+    private void RefuseIfOwnValueWasVisible(ConfigurationManager manager)
+    {
+        foreach (var key in _fixtureKeys)
+        {
+            TryGetReplacement(key, out var replacement);
+            if (manager[key] is { Length: > 0 } visible && visible != replacement)
+            {
+                _refusal = $"The application has its own value of {key} until it calls Build, and may have stored it. Create its builder "
+                    + "with WebApplication.CreateBuilder(args), or call builder.Configuration.AddCommandLine(args) after its last source.";
+                ThrowIfRefused();
+            }
+        }
+    }
+
+    private sealed class TopSource(ApplicationConfiguration owner, Func<IConfigurationRoot> getRoot)
+        : ConfigurationProvider, IConfigurationSource
+    {
+        public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
+
+        /// <summary>Lets sections list the keys.</summary>
+        public override void Load() =>
+            Data = owner._fixtureKeys.ToDictionary(key => key, string? (_) => null, StringComparer.OrdinalIgnoreCase);
+
+        public override bool TryGet(string key, out string? value)
+        {
+            if (!owner._isChecked && FixtureSettings.IsConnectionString(key) && owner.IsUnreplaced(getRoot(), key))
+            {
+                owner.RefuseUnreplaced(getRoot());
+            }
+
+            return owner.TryGetReplacement(key, out value);
+        }
+
+        public override void Set(string key, string? value)
+        {
+            // A test may change the configuration of the running application.
+            if (owner._isChecked)
+            {
+                owner._testValues[key] = value;
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Armadillo.Testing.Fixtures;
+
+namespace Armadillo.Testing.AspNetCore.Configuration;
+
+/// <summary>What a fixture declares about the configuration of its applications.</summary>
+internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers)
+{
+    public const string Section = "ConnectionStrings";
+    private const string Prefix = Section + ":";
+
+    private ImmutableHashSet<string> _keptNames = [];
+    private volatile string[] _serverNames = [];
+
+    /// <summary>The user's values, with their placeholders.</summary>
+    public ConcurrentDictionary<string, string> Templates { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+    public static bool IsConnectionString(string key) => key.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
+
+    public void Keep(string name) => ImmutableInterlocked.Update(ref _keptNames, all => all.Add(name));
+
+    /// <summary>Returns whether the user keeps this connection string, or a section that contains it.</summary>
+    public bool IsKept(string key) => _keptNames.Any(name => $"{key}:".StartsWith($"{Prefix}{name}:", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Returns the connection strings of the running servers, and the user's values.</summary>
+    public Dictionary<string, string> Resolve()
+    {
+        var connectionStrings = servers.GetConnectionStrings();
+        _serverNames = [.. connectionStrings.Keys];
+        var values = connectionStrings.ToDictionary(entry => Prefix + entry.Key, entry => entry.Value, StringComparer.OrdinalIgnoreCase);
+        foreach (var (key, template) in Templates)
+        {
+            values[key] = servers.FillPlaceholders(template);
+        }
+
+        return values;
+    }
+
+    public string DescribeUnreplaced(IReadOnlyList<string> keys)
+    {
+        var offered = _serverNames.Length == 0 ? "none" : string.Join(", ", _serverNames);
+        var calls = keys.Select(key => $"KeepConnectionString(\"{key[Prefix.Length..]}\");");
+        return $"The application's configuration has {string.Join(" and ", keys)}, which {fixtureName} does not replace. "
+            + $"Its servers with a connection string are: {offered}. Give a server that Name, or set Settings[\"{keys[0]}\"]. "
+            + $"To use the configured value on purpose, add this to the constructor of {fixtureName}: {string.Join(' ', calls)}";
+    }
+}

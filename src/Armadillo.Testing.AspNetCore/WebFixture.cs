@@ -1,0 +1,197 @@
+using System.Diagnostics;
+using Armadillo.Testing.AspNetCore.Configuration;
+using Armadillo.Testing.AspNetCore.Hosting;
+using Armadillo.Testing.Fixtures;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Armadillo.Testing;
+
+/// <summary>
+/// A <c>WebApplicationFactory</c> that starts the servers of its application, and passes each as <c>ConnectionStrings:NAME</c>. Every test
+/// begins with the data that the application has written at startup, and gets the application's log in its output.
+/// </summary>
+/// <remarks>
+/// The application starts once: before the first test that needs it, or at its first use. Its connections are observed, so faults, failure
+/// points and sweeps need no attribute.
+/// </remarks>
+/// <example>
+/// <code>
+/// public sealed class Shop() : WebFixture&lt;Program&gt;(new PostgresSpec { Name = "Shop" }, new RedisSpec { Name = "Cache" });
+/// </code>
+/// </example>
+/// <typeparam name="TProgram">Any type in the assembly of the application, usually <c>Program</c>.</typeparam>
+[ObserveConnections]
+public abstract class WebFixture<TProgram> : WebFixtureBase<TProgram>
+    where TProgram : class
+{
+    private readonly FixtureSettings _settings;
+    private readonly ApplicationServers _servers;
+    private int _isDisposed;
+
+    /// <summary>Creates the fixture, and starts nothing yet.</summary>
+    /// <param name="servers">The servers, each with the name of the connection string that it replaces.</param>
+    protected WebFixture(params IReadOnlyList<ITopologySpec> servers)
+    {
+        ArgumentNullException.ThrowIfNull(servers);
+        _servers = new ApplicationServers(this, servers);
+        _settings = new FixtureSettings(GetType().Name, _servers);
+        _servers.Register();
+    }
+
+    /// <summary>
+    /// Further configuration of the application, with placeholders for the values of servers, as in
+    /// <c>Settings["Db:Url"] = "{Shop:connectionString}"</c>. Fill it in the constructor or in <see cref="ConfigureWebHost"/>.
+    /// </summary>
+    public IDictionary<string, string> Settings => _settings.Templates;
+
+    /// <inheritdoc cref="TopologyFixture{TSpec}.TestsShareData" path="/*[not(self::example)]"/>
+    public virtual bool TestsShareData { get; init; }
+
+    /// <summary>The fixture of the servers, which has the sweeps, as in <c>shop.Servers.SweepRacesAsync(…)</c>.</summary>
+    public TopologyFixture<SystemSpec> Servers => _servers;
+
+    /// <summary>The running servers, with their events, crashes and directory.</summary>
+    [DebuggerBrowsable(DebuggerBrowsableState.Never)]
+    public Topology Topology => _servers.Topology;
+
+    /// <summary>The services of the application.</summary>
+    [DebuggerBrowsable(DebuggerBrowsableState.Never)]
+    public override IServiceProvider Services
+    {
+        get
+        {
+            _servers.Use();
+            return base.Services;
+        }
+    }
+
+    private protected sealed override WrappedFixture Wrapped => _servers;
+
+    private protected sealed override bool IsDisposed => Volatile.Read(ref _isDisposed) == 1;
+
+    /// <summary>Starts the servers and the application. Call this for a fixture that you create. A second call starts nothing.</summary>
+    /// <param name="cancellationToken">Cancels the wait. Dispose the fixture afterwards.</param>
+    /// <exception cref="TopologyStartException">A server failed to start; nothing is left running.</exception>
+    /// <exception cref="InvalidOperationException">The application failed to start; nothing is left running.</exception>
+    public Task StartAsync(CancellationToken cancellationToken = default) => _servers.StartAsync(cancellationToken);
+
+    /// <summary>Captures the current data as the baseline that each reset restores. The startup needs no such call.</summary>
+    /// <param name="cancellationToken">Cancels the capture.</param>
+    public Task CaptureBaselineAsync(CancellationToken cancellationToken = default) => _servers.CaptureBaselineAsync(cancellationToken);
+
+    /// <inheritdoc cref="TopologyFixture{TSpec}.ResetAsync" path="/*[not(self::remarks)]"/>
+    public Task ResetAsync(CancellationToken cancellationToken = default) => _servers.ResetAsync(cancellationToken);
+
+    /// <inheritdoc cref="Topology.WaitUntilIdleAsync"/>
+    public Task WaitUntilIdleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        _servers.WaitUntilIdleAsync(timeout, cancellationToken);
+
+    /// <inheritdoc cref="TopologyFixture{TSpec}.GetServer"/>
+    public TServer GetServer<TServer>(string? name = null)
+        where TServer : class => _servers.GetServer<TServer>(name);
+
+    /// <summary>Stops the application and those of <c>WithWebHostBuilder</c>, and then the servers.</summary>
+    public override async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
+        {
+            return;
+        }
+
+        GC.SuppressFinalize(this);
+        await using (_servers.ConfigureAwait(false))
+        {
+            try
+            {
+                await base.DisposeAsync().ConfigureAwait(false);
+            }
+            finally
+            {
+                await StopApplicationsAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Lets the application use a configured connection string that no server replaces, which otherwise fails the start.</summary>
+    /// <param name="name">Its name in the section <c>ConnectionStrings</c>.</param>
+    protected void KeepConnectionString(string name)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        _settings.Keep(name);
+    }
+
+    /// <summary>Override this method to create data for all tests. It is called once, after the application has started.</summary>
+    protected virtual Task OnStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>
+    /// Override this method to change the library's options, such as <see cref="TestOptions"/>, or to add services for the constructors of
+    /// test classes. The application's services belong in <see cref="ConfigureWebHost"/>.
+    /// </summary>
+    protected virtual void ConfigureFixtureServices(IServiceCollection services)
+    {
+    }
+
+    /// <summary>Override this method to configure the application. The servers are running, and no base call is needed.</summary>
+    protected new virtual void ConfigureWebHost(IWebHostBuilder builder)
+    {
+    }
+
+    /// <summary>Creates the builder of an application that has a method <c>CreateHostBuilder</c>; otherwise returns null.</summary>
+    protected new virtual IHostBuilder? CreateHostBuilder() => CreateDefaultHostBuilder();
+
+    /// <summary>Builds and starts the application.</summary>
+    protected new virtual IHost CreateHost(IHostBuilder builder) => CreateDefaultHost(builder);
+
+    /// <summary>Configures each client that the fixture creates.</summary>
+    protected new virtual void ConfigureClient(HttpClient client) => ConfigureDefaultClient(client);
+
+    private protected sealed override IHostBuilder? OnCreateHostBuilder() => CreateHostBuilder();
+
+    private protected sealed override void OnConfigureClient(HttpClient client) => ConfigureClient(client);
+
+    private protected sealed override ApplicationConfiguration OnConfigureWebHost(IWebHostBuilder builder)
+    {
+        var configuration = new ApplicationConfiguration(_settings, builder);
+        ConfigureWebHost(builder);
+        configuration.AddFixtureSettings();
+        builder.ConfigureLogging(logging => logging.AddTestOutput(this));
+        builder.ConfigureServices(services => services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter>(new RequestFilter(_servers))));
+        return configuration;
+    }
+
+    private protected sealed override IHost OnCreateHost(IHostBuilder builder) => CreateHost(builder);
+
+    private sealed class ApplicationServers(WebFixture<TProgram> fixture, IReadOnlyList<ITopologySpec> servers)
+        : WrappedFixture(fixture, servers)
+    {
+        public override bool TestsShareData => fixture.TestsShareData;
+
+        protected override void ConfigureServices(IServiceCollection services) => fixture.ConfigureFixtureServices(services);
+
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+        {
+            try
+            {
+                await StartApplicationAsync(fixture.StartOwnApplication, cancellationToken).ConfigureAwait(false);
+                await fixture.OnStartedAsync(cancellationToken).ConfigureAwait(false);
+            }
+            catch
+            {
+                await fixture.StopApplicationsAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw;
+            }
+        }
+    }
+
+    private sealed class RequestFilter(WrappedFixture servers) : IStartupFilter
+    {
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
+        {
+            application.Use(handleAsync => context => servers.RunRequestAsync(() => handleAsync(context)));
+            next(application);
+        };
+    }
+}

@@ -2,29 +2,12 @@ using System.Net;
 using System.Net.Http.Json;
 using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace Shop.Tests;
 
 /// <summary>One web application in the test process for many tests. Its database is reset after each of them.</summary>
-public sealed class ShopHost : WebApplicationFactory<Program>, IAsyncLifetime
-{
-    public PostgresFixture Postgres { get; } =
-        new() { InitialSpec = new() { Migrations = [.. SqlMigration.FromDirectory("migrations")] } };
-
-    public Task InitializeAsync() => Postgres.StartAsync();
-
-    async Task IAsyncLifetime.DisposeAsync()
-    {
-        await DisposeAsync();
-        await Postgres.DisposeAsync();
-    }
-
-    protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
-        .UseSetting("ConnectionStrings:Shop", Postgres.ConnectionString)
-        .ConfigureLogging(logging => logging.AddTestOutput(Postgres));
-}
+public sealed class ShopHost() : WebFixture<Program>(
+    new PostgresSpec { Name = "Shop", Migrations = [.. SqlMigration.FromDirectory("migrations")] });
 
 public sealed class HostTests(ShopHost host) : IClassFixture<ShopHost>
 {

@@ -4,19 +4,15 @@ using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
 using Club.Web;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Club.Tests;
 
-public sealed class ClubDatabase() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
-
-public sealed class ClubFactory : WebApplicationFactory<Database>
+public sealed class ClubFactory() : WebFixture<Database>(
+    new PostgresSpec { Name = "Club", Migrations = [SqlMigration.FromFile("schema.sql")] })
 {
-    private readonly ClubDatabase _postgres = new();
-
     public FakeMailer Mailer { get; } = new();
 
     public Database Database => Services.GetRequiredService<Database>();
@@ -27,14 +23,7 @@ public sealed class ClubFactory : WebApplicationFactory<Database>
         return await response.Content.ReadFromJsonAsync<int>();
     }
 
-    public override async ValueTask DisposeAsync()
-    {
-        await base.DisposeAsync();
-        await _postgres.DisposeAsync();
-    }
-
     protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
-        .UseSetting("ConnectionStrings:Club", _postgres.ConnectionString)
         .ConfigureLogging(logging => logging.ClearProviders())
         .ConfigureTestServices(services => services.AddSingleton<IMailer>(Mailer));
 }

@@ -1,35 +1,9 @@
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.RabbitMq;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace Armadillo.Testing.Applications.Tests;
 
 #region docs/servers/recipes.md
-public abstract class ShopHost(params ITopologySpec[] servers) : WebApplicationFactory<Program>, IAsyncLifetime
-{
-    public SystemFixture Servers { get; } = new ShopServers(servers);
-
-    public Task InitializeAsync() => Servers.StartAsync();
-
-    async Task IAsyncLifetime.DisposeAsync()
-    {
-        await DisposeAsync();
-        await Servers.DisposeAsync();
-    }
-
-    protected override void ConfigureWebHost(IWebHostBuilder builder)
-    {
-        builder.ConfigureLogging(logging => logging.AddTestOutput(Servers));
-        foreach (var server in Servers.Topology.Instances)
-        {
-            builder.UseSetting($"ConnectionStrings:{server.Name}", server.Access["connectionString"]);
-        }
-    }
-
-    private sealed class ShopServers(ITopologySpec[] servers) : SystemFixture(servers);
-}
-
 public abstract class ShopProcess(params ITopologySpec[] servers) : SystemFixture([.. servers, CreateApplication(servers)])
 {
     private static ApplicationSpec<Program> CreateApplication(ITopologySpec[] servers)
@@ -44,19 +18,19 @@ public abstract class ShopProcess(params ITopologySpec[] servers) : SystemFixtur
     }
 }
 
-public sealed class EfCoreHost() : ShopHost(new PostgresSpec { Name = "efcore" });
+public sealed class EfCoreHost() : WebFixture<Program>(new PostgresSpec { Name = "efcore" });
 
 public sealed class EfCoreProcess() : ShopProcess(new PostgresSpec { Name = "efcore" });
 #endregion
 
 #region docs/servers/recipes.md
-public sealed class MassTransitHost() : ShopHost(new PostgresSpec { Name = "masstransit" }, new RabbitMqSpec { Name = "bus" });
+public sealed class MassTransitHost() : WebFixture<Program>(new PostgresSpec { Name = "masstransit" }, new RabbitMqSpec { Name = "bus" });
 
 public sealed class MassTransitProcess() : ShopProcess(new PostgresSpec { Name = "masstransit" }, new RabbitMqSpec { Name = "bus" });
 #endregion
 
 #region docs/servers/recipes.md
-public sealed class WolverineHost() : ShopHost(
+public sealed class WolverineHost() : WebFixture<Program>(
     new PostgresSpec { Name = "wolverine", ExcludeFromReset = ["wolverine_node*"] }, new RabbitMqSpec { Name = "bus" });
 
 public sealed class WolverineProcess() : ShopProcess(
@@ -64,7 +38,7 @@ public sealed class WolverineProcess() : ShopProcess(
 #endregion
 
 #region docs/servers/recipes.md
-public sealed class MartenHost() : ShopHost(
+public sealed class MartenHost() : WebFixture<Program>(
     new PostgresSpec { Name = "marten", KeepNewObjects = true, ExcludeFromReset = ["mt_events_sequence", "mt_event_progression"] });
 
 public sealed class MartenProcess() : ShopProcess(
@@ -72,7 +46,7 @@ public sealed class MartenProcess() : ShopProcess(
 #endregion
 
 #region docs/servers/recipes.md
-public sealed class HangfireHost() : ShopHost(
+public sealed class HangfireHost() : WebFixture<Program>(
     new PostgresSpec { Name = "hangfire", ExcludeFromReset = ["hangfire.server", "hangfire.lock"] });
 
 public sealed class HangfireProcess() : ShopProcess(
@@ -80,7 +54,7 @@ public sealed class HangfireProcess() : ShopProcess(
 #endregion
 
 #region docs/servers/recipes.md
-public sealed class QuartzHost() : ShopHost(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
+public sealed class QuartzHost() : WebFixture<Program>(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
 
 public sealed class QuartzProcess() : ShopProcess(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
 #endregion
@@ -89,7 +63,7 @@ public sealed class QuartzProcess() : ShopProcess(new PostgresSpec { Name = "qua
 /// <param name="servers">The servers.</param>
 /// <param name="shop">The application.</param>
 /// <param name="polls">Whether the order waits for a poll or a timer, which no wait for an idle system can see.</param>
-public abstract class RecipeTests(SystemFixture servers, HttpClient shop, bool polls)
+public abstract class RecipeTests(TopologyFixture<SystemSpec> servers, HttpClient shop, bool polls)
 {
     [Theory]
     [InlineData("tea")]

@@ -11,6 +11,7 @@ public sealed class DocumentedVersionTests
 {
     private const string ServerScript = "scripts/test-servers.sh";
     private const string Template = "templates/armadillo-tests/ServerTests1.csproj";
+    private const string Web = "tests/Armadillo.Testing.AspNetCore.Tests/Armadillo.Testing.AspNetCore.Tests.csproj";
     private const string EfCore8 = "tests/Armadillo.Testing.Postgres.EfCore8.Tests/Armadillo.Testing.Postgres.EfCore8.Tests.csproj";
 
     [Theory]
@@ -24,6 +25,7 @@ public sealed class DocumentedVersionTests
     [InlineData("MongoDB.Driver")]
     [InlineData("Testcontainers")]
     [InlineData("Microsoft.Extensions.Configuration.Json")]
+    [InlineData("Microsoft.AspNetCore.Mvc.Testing")]
     [InlineData("Polly.Core")]
     [InlineData("YamlDotNet")]
     public void The_repository_uses_the_newest_version(string name, string? package = null) =>
@@ -34,6 +36,7 @@ public sealed class DocumentedVersionTests
     [InlineData("NUnit", Template, "Version")]
     [InlineData("Npgsql.EntityFrameworkCore.PostgreSQL", EfCore8, "VersionOverride")]
     [InlineData("Testcontainers", "Directory.Packages.props", "Version")]
+    [InlineData("Microsoft.AspNetCore.Mvc.Testing", Web, "VersionOverride")]
     public void A_tested_project_uses_the_oldest_version(string name, string file, string attribute) =>
         AssertContains(file, $"\"{name}\" {attribute}=\"{VersionRange.Of(name).Oldest}\"");
 

@@ -18,7 +18,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
         string[] used =
         [
             Installation.ToolPackage, Installation.TemplatePackage, FailurePointPackageTests.Package,
-            NewProjects.Chaos, NewProjects.Testcontainers,
+            NewProjects.Chaos, NewProjects.Testcontainers, TutorialTests.WebPackage,
             .. _packagesOfTemplate, .. NewProjects.KitsBeyondTemplate, .. NewProjects.Adapters.Values,
         ];
 

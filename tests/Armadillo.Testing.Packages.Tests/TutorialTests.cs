@@ -7,6 +7,9 @@ namespace Armadillo.Testing.Packages.Tests;
 [Collection(nameof(Installation))]
 public sealed partial class TutorialTests(Installation installation)
 {
+    /// <summary>The package that only the tutorial of sweeps uses.</summary>
+    public const string WebPackage = "Armadillo.Testing.AspNetCore";
+
     [Fact]
     public Task The_first_tutorial_breaks_a_cluster_and_prints_what_its_page_shows() => FollowAsync("start/first-cluster.md");
 

@@ -1,24 +1,12 @@
+using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace Examples.Data.SharedData;
 
 #region docs/start/migrating.md
-public sealed class ShopHost : WebApplicationFactory<Program>, IAsyncLifetime
+public sealed class ShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" })
 {
-    private readonly PostgresFixture _postgres = new() { TestsShareData = true };
-
-    public Task InitializeAsync() => _postgres.StartAsync();
-
-    async Task IAsyncLifetime.DisposeAsync()
-    {
-        await DisposeAsync();
-        await _postgres.DisposeAsync();
-    }
-
-    protected override void ConfigureWebHost(IWebHostBuilder builder) =>
-        builder.UseSetting("ConnectionStrings:Shop", _postgres.ConnectionString);
+    public override bool TestsShareData => true;
 }
 #endregion
 

@@ -1,5 +1,5 @@
+using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Npgsql;
 
@@ -46,24 +46,7 @@ public sealed class MigratesAtStartupTests
 }
 
 #region docs/start/migrating.md
-public sealed class ShopHost : WebApplicationFactory<Program>, IAsyncLifetime
-{
-    private readonly PostgresFixture _postgres = new();
-
-    public async Task InitializeAsync()
-    {
-        await _postgres.StartAsync();
-        StartServer();
-        await _postgres.CaptureBaselineAsync();
-    }
-
-    public Task ResetAsync() => _postgres.ResetAsync();
-
-    Task IAsyncLifetime.DisposeAsync() => _postgres.DisposeAsync().AsTask();
-
-    protected override void ConfigureWebHost(IWebHostBuilder builder) =>
-        builder.UseSetting("ConnectionStrings:Shop", _postgres.ConnectionString);
-}
+public sealed class ShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" });
 #endregion
 
 public sealed class OwnResetTests(ShopHost shop) : IClassFixture<ShopHost>

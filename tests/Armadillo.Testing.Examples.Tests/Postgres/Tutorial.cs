@@ -2,30 +2,12 @@ using Armadillo.Testing;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Postgres;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Mvc.Testing;
 using Xunit.Abstractions;
 
 namespace Examples.Postgres.Tutorial;
 
 #region docs/sweeps/tutorial.md
-[ObserveConnections]
-public sealed class ShopServers() : SystemFixture(new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromFile("vouchers.sql")] });
-
-public class ShopHost : WebApplicationFactory<Program>, IAsyncLifetime
-{
-    public ShopServers Servers { get; } = new();
-
-    public Task InitializeAsync() => Servers.StartAsync();
-
-    async Task IAsyncLifetime.DisposeAsync()
-    {
-        await DisposeAsync();
-        await Servers.DisposeAsync();
-    }
-
-    protected override void ConfigureWebHost(IWebHostBuilder builder) =>
-        builder.UseSetting("ConnectionStrings:Shop", Servers["db"].Access["connectionString"]);
-}
+public class ShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop", Migrations = [SqlMigration.FromFile("vouchers.sql")] });
 #endregion
 
 #region docs/sweeps/tutorial.md

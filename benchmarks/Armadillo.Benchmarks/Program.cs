@@ -45,6 +45,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["postgres-start"] = ("PostgreSQL from the cache to the first query of a migrated database", PostgresStart.RunAsync),
     ["test-databases"] = ("a clean database for each test, compared with other ways to get one", TestDatabases.RunAsync),
     ["arango-databases"] = ("a migrated ArangoDB database for each test, with more and more documents", ArangoDatabases.RunAsync),
+    ["cluster-memory"] = ("the memory of an emulated cluster during 1,000 tests with a database each", ClusterMemory.RunAsync),
     ["seeded-reset"] = ("the reset of the SQL kits after three changed rows of 100, 100,000 and 1,000,000", SeededReset.RunAsync),
     ["reset"] = ("the reset of PostgreSQL and MariaDB after a test that wrote two rows, against Respawn", Reset.RunAsync),
     ["mongo-reset"] = ("the reset of MongoDB after one changed document, and a wait for an idle system", MongoReset.RunAsync),

@@ -21,7 +21,7 @@ public sealed class ArmadilloTestsAttribute : NUnitAttribute, IApplyToContext, I
     // NUnit calls this before any other set-up of the assembly, and BeforeTest after it.
     void IApplyToContext.ApplyToContext(TestExecutionContext context)
     {
-        var run = new AssemblyRun(NUnitProgress.Capture(), Services);
+        var run = new AssemblyRun(NUnitProgress.Capture(), Services) { TestAssembly = (context.CurrentTest as TestAssembly)?.Assembly };
         TestTree.SetRun(context.CurrentTest, run);
         Prepare(context.CurrentTest, run.IsDebugging);
         SuiteScopes.Create(context, run);

@@ -17,9 +17,15 @@ internal sealed class AgencyClient : IAgency
     private readonly AgencyWaits _waits;
     private readonly AgencySettings _settings;
 
-    internal AgencyClient(Topology topology, IReadOnlyList<ArangoServer> agents, TemporaryChanges changes, TimeSpan timeout, TimeProvider time)
+    internal AgencyClient(
+        Topology topology,
+        IReadOnlyList<ArangoServer> agents,
+        TemporaryChanges changes,
+        TimeSpan timeout,
+        TimeProvider time,
+        bool isForTests = false)
     {
-        _requests = new AgencyRequests(topology, agents, timeout, time);
+        _requests = new AgencyRequests(topology, agents, timeout, time) { IsForTests = isForTests };
         _writer = new AgencyWriter(_requests);
         _leadership = new AgencyLeadership(topology, agents);
         _waits = new AgencyWaits(topology, _requests);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Http;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Agency;
 
@@ -18,6 +19,9 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
     private volatile ArangoServer? _nextAgent = agents.Count > 0 ? agents[0] : null;
     private readonly AgentCancellation _agentCancellation = new(topology);
     private ArangoServer? _loggedLeader;
+
+    /// <summary>Whether failure points can select its reads and writes. Default: false, for the library's own work.</summary>
+    public bool IsForTests { get; init; }
 
     public ArangoServer Leader
     {
@@ -99,7 +103,29 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
         }
     }
 
-    public Task<AgencyAttempt> SendAsync(string route, JsonNode body, CancellationToken cancellationToken) =>
+    public async Task<AgencyAttempt> SendAsync(string route, JsonNode body, CancellationToken cancellationToken)
+    {
+        if (!IsForTests || !agents.Any(agent => agent.Instance.HasRequestFailurePoints()))
+        {
+            return await SendDirectlyAsync(route, body, cancellationToken).ConfigureAwait(false);
+        }
+
+        // Finds the leader first. Otherwise a point would act on a follower, and count the redirected request again.
+        var anyRead = new JsonArray(TransientStore.ToPathArray([AgencyWriter.AbandonedIdsPath]));
+        if (await SendDirectlyAsync("read", anyRead, cancellationToken).ConfigureAwait(false) is { Response: null } failed)
+        {
+            return failed with { MayHaveBeenApplied = false };
+        }
+
+        var path = $"/_api/agency/{route}";
+        return await SendAsync(
+            $"POST {path}",
+            (agent, token) => agent.SendForTestAsync(HttpMethod.Post, path, body, _attemptTimeout, token),
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Sends a request that no failure point selects.</summary>
+    public Task<AgencyAttempt> SendDirectlyAsync(string route, JsonNode body, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Post, $"/_api/agency/{route}", body, _attemptTimeout, cancellationToken);
 
     public static AgencyException CreateException(string request, ArangoResponse response) => new($"{request}: {response}") { Response = response };
@@ -132,11 +158,16 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
         ? items[index]
         : throw new FormatException($"there is no array with an element {index}");
 
-    private async Task<AgencyAttempt> SendAsync(HttpMethod method, string path, JsonNode? body, TimeSpan timeout, CancellationToken cancellationToken)
+    private Task<AgencyAttempt> SendAsync(
+        HttpMethod method, string path, JsonNode? body, TimeSpan timeout, CancellationToken cancellationToken) =>
+        SendAsync($"{method} {path}", (agent, token) => agent.SendAsync(method, path, body, timeout, token), cancellationToken);
+
+    private async Task<AgencyAttempt> SendAsync(
+        string request, Func<ArangoServer, CancellationToken, Task<ArangoResponse>> sendAsync, CancellationToken cancellationToken)
     {
         if (topology.State == TopologyState.Stopped)
         {
-            throw new AgencyException($"{method} {path} was not sent, because topology '{topology.Name}' has stopped.");
+            throw new AgencyException($"{request} was not sent, because topology '{topology.Name}' has stopped.");
         }
 
         if (_nextAgent is null)
@@ -150,7 +181,7 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
             try
             {
                 using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _agentCancellation.GetToken(agent));
-                var response = await agent.SendAsync(method, path, body, timeout, linkedSource.Token).ConfigureAwait(false);
+                var response = await sendAsync(agent, linkedSource.Token).ConfigureAwait(false);
                 if (response.Status != 307)
                 {
                     LogLeaderChange(agent, response);

@@ -103,7 +103,7 @@ internal sealed class AgencyWriter(AgencyRequests requests)
     {
         const string Request = "POST /_api/agency/inquire";
         var response = await requests.RetryAsync(
-            Request, token => requests.SendAsync("inquire", new JsonArray(id), token), null, cancellationToken).ConfigureAwait(false);
+            Request, token => requests.SendDirectlyAsync("inquire", new JsonArray(id), token), null, cancellationToken).ConfigureAwait(false);
         return AgencyRequests.ParseResponse(Request, response, body => AgencyRequests.GetElement(body["results"], 0)!.GetValue<long>(), 404);
     }
 
@@ -127,7 +127,8 @@ internal sealed class AgencyWriter(AgencyRequests requests)
         const string Request = "POST /_api/agency/write";
         var transaction = new JsonArray(AgencyOperation.ToJson([AbandonedIdsPath.PushQueue(id, MaxAbandonedIds)]), AgencyPrecondition.ToJson([AbandonedIdsPath.Lacks(id)]));
         var response = await requests.RetryAsync(
-            Request, token => requests.SendAsync("write", new JsonArray(transaction.DeepClone()), token), null, cancellationToken).ConfigureAwait(false);
+            Request, token => requests.SendDirectlyAsync("write", new JsonArray(transaction.DeepClone()), token), null, cancellationToken)
+            .ConfigureAwait(false);
         return response.Status is 200 or 412
             ? await InquireAsync(id, cancellationToken).ConfigureAwait(false)
             : throw AgencyRequests.CreateException(Request, response);

@@ -14,6 +14,8 @@ internal sealed class AgencyBaseline(ArangoAgency arango, ArangoServer agent) : 
     private JsonObject _store = [];
     private JsonObject _transientStore = [];
 
+    private IAgency Agency => arango.DirectAgency;
+
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         _store = await ReadStoreAsync(cancellationToken).ConfigureAwait(false);
@@ -21,8 +23,8 @@ internal sealed class AgencyBaseline(ArangoAgency arango, ArangoServer agent) : 
     }
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken) =>
-        await TryResetAsync(arango.Agency, _store, ReadStoreAsync, cancellationToken).ConfigureAwait(false)
-        ?? await TryResetAsync(arango.Agency.Transient, _transientStore, ReadTransientStoreAsync, cancellationToken).ConfigureAwait(false);
+        await TryResetAsync(Agency, _store, ReadStoreAsync, cancellationToken).ConfigureAwait(false)
+        ?? await TryResetAsync(Agency.Transient, _transientStore, ReadTransientStoreAsync, cancellationToken).ConfigureAwait(false);
 
     public override Task RestoreAsync(CancellationToken cancellationToken) =>
         throw new InvalidOperationException("an agency is not restored in place");
@@ -39,10 +41,10 @@ internal sealed class AgencyBaseline(ArangoAgency arango, ArangoServer agent) : 
     }
 
     private Task<JsonObject> ReadStoreAsync(CancellationToken cancellationToken) =>
-        AgencyKeys.ReadStoreAsync(arango.Agency, cancellationToken);
+        AgencyKeys.ReadStoreAsync(Agency, cancellationToken);
 
     private async Task<JsonObject> ReadTransientStoreAsync(CancellationToken cancellationToken) =>
-        await arango.Agency.Transient.ReadAsync(AgencyPath.Root, cancellationToken).ConfigureAwait(false) as JsonObject ?? [];
+        await Agency.Transient.ReadAsync(AgencyPath.Root, cancellationToken).ConfigureAwait(false) as JsonObject ?? [];
 
     private async Task<string?> TryResetAsync(
         IAgencyStore store, JsonObject baseline, Func<CancellationToken, Task<JsonObject>> readAsync, CancellationToken cancellationToken)

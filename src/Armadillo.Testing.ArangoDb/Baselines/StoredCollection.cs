@@ -91,6 +91,14 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
             return;
         }
 
+        // Only a new collection gives out the keys of an autoincrement generator again. The next pass checks the result.
+        if (pass is { IsFirst: true, KeepsNewObjects: false } && differing is ["keyOptions"])
+        {
+            await DropAsync(cancellationToken).ConfigureAwait(false);
+            await CreateAsync(pass, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
         // The second is an older name of writeConcern.
         if (differing.Except([.. _changeableProperties, "minReplicationFactor"]).FirstOrDefault() is { } fixedProperty)
         {
@@ -105,6 +113,18 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         }
 
         await database.SendAsync(HttpMethod.Put, PropertiesPath, body, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task DropAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await database.DeleteAsync(DatabaseClient.GetPath("collection", name), cancellationToken).ConfigureAwait(false);
+        }
+        catch (ArangoRequestException e) when (e.Response is { } refusal)
+        {
+            throw new IrreversibleChangeException($"the test changed keyOptions of {Description}, which cannot be dropped: {refusal}");
+        }
     }
 
     private async Task<JsonObject> ReadPropertiesAsync(CancellationToken cancellationToken)

@@ -133,7 +133,8 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
     /// <returns>The server's message for each key that it has refused.</returns>
     private async Task<Dictionary<string, string>> WriteAsync(HttpMethod method, List<string> keys, CancellationToken cancellationToken)
     {
-        var path = $"{DatabaseClient.GetPath("document", collection)}?returnNew=true";
+        // With isRestore, the server takes any key, and applies neither the schema nor computed values: buildBatchOptions in Methods.cpp.
+        var path = $"{DatabaseClient.GetPath("document", collection)}?returnNew=true&isRestore=true";
         var errors = new Dictionary<string, string>();
         foreach (var batch in keys.Chunk(BatchSize))
         {
@@ -147,7 +148,6 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
                     continue;
                 }
 
-                // Computed values, such as the time of the last change, alter what is written.
                 if (!JsonNode.DeepEquals(GetContent(stored), _documents[key]))
                 {
                     throw new IrreversibleChangeException($"{database.Qualify(collection)} changes the documents that are written to it");

@@ -28,7 +28,7 @@ public sealed class TestDatabase
     /// <summary>Name of the database.</summary>
     public string Name => _login.Database;
 
-    /// <summary>The user, who has full access to this database. The user of a fresh database has none to others.</summary>
+    /// <summary>The user, who has full access to this database. The user of a fresh database cannot read the documents of others.</summary>
     public string User => _login.User;
 
     /// <summary>Password of the user.</summary>
@@ -57,7 +57,8 @@ public sealed class TestDatabase
 
     /// <summary>
     /// The failure points at the requests for this database alone, on all its <see cref="Endpoints"/>. Tests that set them still run in
-    /// parallel. The fixture needs <c>[ObserveConnections]</c>.
+    /// parallel. The methods of this class and <see cref="HttpClient"/> hit them. A driver does with <c>[ObserveConnections]</c>, or if the
+    /// test class asks for <see cref="IFailurePoints"/>.
     /// </summary>
     public FailurePointSet FailurePoints => field ??= Servers.GetFailurePoints(Name);
 
@@ -70,6 +71,9 @@ public sealed class TestDatabase
     /// <summary>Receives the client when it has been created.</summary>
     internal Action<HttpClient>? OnClientCreated { get; init; }
 
+    /// <summary>Receives the kind and the name of what a method creates; null where nobody looks for leftovers.</summary>
+    internal Action<string, string>? OnCreating { get; init; }
+
     internal DatabaseRequests Requests { get; }
 
     /// <summary>Creates a collection.</summary>
@@ -77,8 +81,11 @@ public sealed class TestDatabase
     /// <param name="properties">Its properties, for example <c>numberOfShards</c>, or <c>type</c> 3 for edges. Default: none.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="ArangoRequestException">The server refused, or did not respond.</exception>
-    public Task CreateCollectionAsync(string name, JsonObject? properties = null, CancellationToken cancellationToken = default) =>
-        Requests.CreateCollectionAsync(name, properties, cancellationToken);
+    public Task CreateCollectionAsync(string name, JsonObject? properties = null, CancellationToken cancellationToken = default)
+    {
+        OnCreating?.Invoke("collection", name);
+        return Requests.CreateCollectionAsync(name, properties, cancellationToken);
+    }
 
     /// <summary>Creates an index, unless the collection has an equal one.</summary>
     /// <param name="collection">The name of the collection.</param>
@@ -100,6 +107,12 @@ public sealed class TestDatabase
     public Task CreateGraphAsync(JsonObject definition, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(definition);
+        OnCreating?.Invoke("graph", $"{definition["name"]}");
+        foreach (var collection in ListCollections(definition))
+        {
+            OnCreating?.Invoke("collection", $"{collection}");
+        }
+
         return Requests.SendOrThrowAsync(HttpMethod.Post, "gharial", definition, cancellationToken);
     }
 
@@ -163,9 +176,18 @@ public sealed class TestDatabase
     /// <summary>Closes the connections of the client.</summary>
     internal void Close() => HttpClient.Dispose();
 
+    private static IEnumerable<JsonNode?> ListCollections(JsonObject graph)
+    {
+        return GetItems(graph["edgeDefinitions"]).OfType<JsonObject>()
+            .SelectMany(edges => GetItems(edges["from"]).Concat(GetItems(edges["to"])).Append(edges["collection"]))
+            .Concat(GetItems(graph["orphanCollections"]));
+
+        static JsonArray GetItems(JsonNode? list) => list as JsonArray ?? [];
+    }
+
     private HttpClient CreateClient()
     {
-        var client = LoopbackHttp.CreateClient(new ContentLengthHandler(LoopbackHttp.CreateHandler()));
+        var client = LoopbackHttp.CreateClient(new FailurePointHandler(Servers, new ContentLengthHandler(LoopbackHttp.CreateHandler())));
         client.Timeout = TimeSpan.FromSeconds(100);
         client.BaseAddress = new Uri(Endpoints[0], $"/_db/{Uri.EscapeDataString(Name)}/");
         client.DefaultRequestHeaders.Authorization = Token is null

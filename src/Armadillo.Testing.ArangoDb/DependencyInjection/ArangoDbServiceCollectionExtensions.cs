@@ -42,6 +42,8 @@ public static class ArangoDbServiceCollectionExtensions
             .WithTestResource(TestDatabaseFactory.CreateAsync, TestDatabaseFactory.DeleteAsync)
             .WithBaselines(CreateBaselines, static spec => spec.Parts.Any(part => part.Source is ArangoSpec { ResetData: true }))
             .WithResetWarning(FindResetWarning)
+            .WithStateHint(FindEarlierWritesAsync)
+            .WithClientLinksFor<IFailurePoints>()
             .WithRecordReader(static topology => GetEntryPoint(topology).Instance, CreateRecordReader)
             .WithResourceReader<TestDatabase>(static (topology, database) =>
                 new Records.ArangoRecords(topology, GetEntryPoint(topology), database))
@@ -83,6 +85,12 @@ public static class ArangoDbServiceCollectionExtensions
             static (topology, name, token) => DataRequests.DeleteAsync(topology, $"/_api/user/{Uri.EscapeDataString(name)}", token),
             ResetAdvice);
         return services;
+    }
+
+    private static async Task<string?> FindEarlierWritesAsync(ArangoTopology topology, CancellationToken cancellationToken)
+    {
+        var written = await EarlierWrites.Of(topology).FindAsync(cancellationToken).ConfigureAwait(false);
+        return written is null ? null : $"earlier tests have written to {written}, or a set-up has, and that data stays. {ResetAdvice}";
     }
 
     private static string? FindResetWarning(ArangoTopology topology)

@@ -39,14 +39,15 @@ public static class ArangoErrors
     /// <summary>503 with the number 503, as from a server that is starting or in maintenance. Any request gets it.</summary>
     public static Fail Unavailable { get; } = Fail.With(new ArangoError("unavailable", 503, 503, static _ => "service unavailable"));
 
-    /// <summary>409 with the number 1210. Only writes get it.</summary>
+    /// <summary>409 with the number 1210. Only writes get it, and no removal.</summary>
     /// <param name="index">The name of the violated persistent index. Default: the primary index.</param>
     /// <param name="fields">Its attributes, for the message. Default: its name.</param>
     public static Fail UniqueConstraint(string? index = null, params IReadOnlyList<string> fields)
     {
         ArgumentNullException.ThrowIfNull(fields);
         var attributes = string.Join(", ", fields.DefaultIfEmpty(index));
-        return Fail.With(new ArangoError("unique constraint", 409, 1210, Describe) { Reach = ArangoErrorReach.Documents });
+        return Fail.With(
+            new ArangoError("unique constraint", 409, ArangoError.UniqueConstraint, Describe) { Reach = ArangoErrorReach.Documents });
 
         string Describe(RequestStatement statement) => index is null
             ? $"unique constraint violated - {PrimaryIndex}{NameKey(statement)}"

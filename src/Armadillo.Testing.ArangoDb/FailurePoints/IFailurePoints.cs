@@ -27,8 +27,8 @@ namespace Armadillo.Testing.ArangoDb;
 public interface IFailurePoints
 {
     /// <summary>
-    /// Sets a failure point at some requests of clients, on all coordinators, single servers or, in an agency, agents. The fixture needs
-    /// <c>[ObserveConnections]</c>. A point that is never hit fails the test.
+    /// Sets a failure point at some requests of clients, on all coordinators, single servers or, in an agency, agents. A driver hits it if
+    /// the test class asks for this interface in its constructor. A point that is never hit fails the test.
     /// </summary>
     /// <param name="requests">The requests, for example <c>Requests.Writing("orders")</c>.</param>
     /// <param name="fail">
@@ -82,10 +82,10 @@ public interface IFailurePoints
     Task ResetRaceControlAsync(ServerSelection? servers = null, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Makes a server crash. The exit is expected, so waits and tests continue. Maintainer builds only.
+    /// Makes a server crash. The exit is expected, so waits and tests continue. A release build gets SIGKILL from outside.
     /// </summary>
     /// <returns>The crash report of the exit.</returns>
-    /// <exception cref="FailurePointException">Not a maintainer build.</exception>
+    /// <exception cref="FailurePointException">The server refused.</exception>
     /// <exception cref="TimeoutException">The process still runs.</exception>
     Task<CrashReport> CrashAsync(ArangoServer server, CancellationToken cancellationToken = default);
 }

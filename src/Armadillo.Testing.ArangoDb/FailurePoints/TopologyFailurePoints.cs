@@ -121,7 +121,13 @@ internal sealed class TopologyFailurePoints(
         try
         {
             var response = await server.SendAsync(HttpMethod.Put, $"{DebugRoot}/crash", null, cancellationToken).ConfigureAwait(false);
-            throw CreateException(server, "PUT", "crash", response);
+            if (response.Status is not (404 or 405 or 501))
+            {
+                throw CreateException(server, "PUT", "crash", response);
+            }
+
+            // A release build lacks the route, with which the server would send itself this signal.
+            await server.Instance.SignalAsync(ProcessSignal.Kill, cancellationToken).ConfigureAwait(false);
         }
         catch (ArangoRequestException)
         {
@@ -321,7 +327,7 @@ internal sealed class TopologyFailurePoints(
 
             var remedy = topology.ServerDescription.Contains("emulator", StringComparison.Ordinal)
                 ? "start the emulator with the startup option emulator.failure-tests=true"
-                : "use a build made with USE_FAILURE_TESTS (and for crash and raceControl USE_MAINTAINER_MODE)";
+                : "use a build made with USE_FAILURE_TESTS (and for raceControl USE_MAINTAINER_MODE)";
             return new FailurePointException(new TestSkippedException(
                 $"{server.Name} runs {topology.ServerDescription}, a build without its debug interface "
                 + $"({method} {DebugRoot}/{path}: {response}). To enable it, {remedy}."));

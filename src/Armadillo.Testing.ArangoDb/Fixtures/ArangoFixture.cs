@@ -56,6 +56,9 @@ public class SingleServerFixture : ArangoFixture<SingleServerSpec, ArangoSingleS
     /// <summary>The single server, or the first one if the spec asks for several.</summary>
     public ArangoServer Server => Arango.Server;
 
+    /// <summary>The fixture's database, which its migrations have prepared.</summary>
+    public TestDatabase Database => Server.Database;
+
     /// <summary>The connection string of the fixture's database, for the driver Core.Arango.</summary>
     public string ConnectionString => Server.ConnectionString;
 }
@@ -100,6 +103,9 @@ public class ClusterFixture : ArangoFixture<ClusterSpec, ArangoCluster>
     /// <summary>The coordinators, to which clients connect.</summary>
     public IReadOnlyList<ArangoServer> Coordinators => Arango.Coordinators;
 
+    /// <summary>The fixture's database on the first coordinator, which its migrations have prepared.</summary>
+    public TestDatabase Database => Coordinators[0].Database;
+
     /// <summary>The connection string of the fixture's database on the first coordinator, for the driver Core.Arango.</summary>
     public string ConnectionString => Coordinators[0].ConnectionString;
 
@@ -109,6 +115,16 @@ public class ClusterFixture : ArangoFixture<ClusterSpec, ArangoCluster>
     /// <inheritdoc cref="ArangoCluster.WaitForHealthAsync"/>
     public Task WaitForHealthAsync(ArangoServer server, ServerHealth health, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         Arango.WaitForHealthAsync(server, health, timeout, cancellationToken);
+
+    /// <inheritdoc cref="ArangoCluster.GetShardsAsync"/>
+    public Task<IReadOnlyList<Shard>> GetShardsAsync(
+        string? collection = null, string? database = null, CancellationToken cancellationToken = default) =>
+        Arango.GetShardsAsync(collection, database, cancellationToken);
+
+    /// <inheritdoc cref="ArangoCluster.WaitUntilInSyncAsync"/>
+    public Task WaitUntilInSyncAsync(
+        string? collection = null, string? database = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Arango.WaitUntilInSyncAsync(collection, database, timeout, cancellationToken);
 
     /// <inheritdoc cref="ArangoCluster.WaitUntilHealthyAsync"/>
     public Task WaitUntilHealthyAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>

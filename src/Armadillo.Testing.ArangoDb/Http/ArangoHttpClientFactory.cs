@@ -17,7 +17,7 @@ internal static class ArangoHttpClientFactory
             ? path
             : throw new SpecException("ArangoDB", [$"UnixSockets: the path '{path}' has more than {MaxSocketPathLength} bytes. Choose a shorter directory with the option RootDirectory."]);
 
-    public static HttpClient CreateClient(Topology topology, bool http2, bool unixSockets)
+    public static HttpClient CreateClient(Topology topology, bool http2, bool unixSockets, IReadOnlyList<Instance> testedServers)
     {
         var handler = LoopbackHttp.CreateHandler();
         if (unixSockets)
@@ -25,7 +25,8 @@ internal static class ArangoHttpClientFactory
             handler.ConnectCallback = (context, token) => ConnectAsync(topology, context.DnsEndPoint, token);
         }
 
-        return LoopbackHttp.CreateClient(new ContentLengthHandler(http2 ? new Http2Handler(handler) : handler));
+        return LoopbackHttp.CreateClient(
+            new FailurePointHandler(testedServers, new ContentLengthHandler(http2 ? new Http2Handler(handler) : handler)));
     }
 
     private static async ValueTask<Stream> ConnectAsync(Topology topology, DnsEndPoint endpoint, CancellationToken cancellationToken)

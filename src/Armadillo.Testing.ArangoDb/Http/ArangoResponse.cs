@@ -10,6 +10,9 @@ namespace Armadillo.Testing.ArangoDb;
 /// <param name="Location">Location header of a redirect.</param>
 public sealed record ArangoResponse(int Status, string Body, Uri? Location)
 {
+    /// <summary>A response wraps its documents in further levels.</summary>
+    private const int MaxDepth = 256;
+
     /// <summary>The headers, whatever their case; several values of one are separated by commas.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>();
 
@@ -23,7 +26,7 @@ public sealed record ArangoResponse(int Status, string Body, Uri? Location)
         {
             try
             {
-                return Body.Length == 0 ? null : JsonNode.Parse(Body);
+                return Body.Length == 0 ? null : JsonNode.Parse(Body, documentOptions: new JsonDocumentOptions { MaxDepth = MaxDepth });
             }
             catch (JsonException)
             {

@@ -37,6 +37,7 @@ internal static class TestDatabaseFactory
         };
         try
         {
+            await AllowListingDatabasesAsync(topology, login, cancellationToken).ConfigureAwait(false);
             await MigrateAsync(topology, login, cancellationToken).ConfigureAwait(false);
             await WaitForCoordinatorsAsync(topology, login, cancellationToken).ConfigureAwait(false);
             return database;
@@ -75,6 +76,24 @@ internal static class TestDatabaseFactory
                 e)
             { Response = e.Response };
         }
+    }
+
+    /// <summary>Drivers ask <c>_system</c> whether a database exists. What others keep on a deployment is not ours to show.</summary>
+    private static async Task AllowListingDatabasesAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
+    {
+        if (topology.IsDeployment || !login.IsRequired)
+        {
+            return;
+        }
+
+        var system = $"/_api/user/{login.User}/database/{DatabaseLogin.SystemDatabase}";
+        await GrantAsync($"{system}/*", "none").ConfigureAwait(false);
+        await GrantAsync(system, "ro").ConfigureAwait(false);
+        await WaitForCoordinatorsAsync(topology, login with { Database = DatabaseLogin.SystemDatabase }, cancellationToken)
+            .ConfigureAwait(false);
+
+        Task GrantAsync(string path, string level) =>
+            DataRequests.ChangeAsync(topology, HttpMethod.Put, path, new JsonObject { ["grant"] = level }, cancellationToken);
     }
 
     private static async Task MigrateAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)

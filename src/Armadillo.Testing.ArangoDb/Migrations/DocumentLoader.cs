@@ -12,6 +12,8 @@ internal sealed class DocumentLoader : IDisposable
     private const int MaxBatchBytes = 4 * 1024 * 1024;
     private const int BadRequest = 400;
     private const int DocumentNotFound = 1202;
+    private const int KeyUnexpected = 1222;
+    private const int KeyWithShardKeys = 1466;
 
     private readonly FileStep _step;
     private readonly MigrationTarget _target;
@@ -22,6 +24,7 @@ internal sealed class DocumentLoader : IDisposable
     private readonly List<(int Line, Range Bytes)> _items = [];
     private Operation _operation;
     private bool _hasWarnedOfId;
+    private bool _hasForcedKeys;
 
     public DocumentLoader(FileStep step, MigrationTarget target)
     {
@@ -174,18 +177,23 @@ internal sealed class DocumentLoader : IDisposable
         }
 
         _batch.Write("]"u8);
-        var response = await SendAsync(_batch.WrittenMemory, cancellationToken).ConfigureAwait(false);
+        var response = await SendAsync(_batch.WrittenMemory, _step.IsDumped, cancellationToken).ConfigureAwait(false);
+        if (response.Status == BadRequest && response.ErrorNumber is KeyUnexpected or KeyWithShardKeys)
+        {
+            // A coordinator may refuse the whole batch.
+            response = await ForceKeysAsync(_items, cancellationToken).ConfigureAwait(false);
+        }
+
         if (response.Status == BadRequest)
         {
             await FindRefusedDocumentAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        if (!response.IsSuccess)
+        if (CheckResults(response, _items, mayRefuseKeys: true) is [_, ..] refused)
         {
-            throw _target.CreateException(Locate(_items[0].Line), response);
+            CheckResults(await ForceKeysAsync(refused, cancellationToken).ConfigureAwait(false), refused, mayRefuseKeys: false);
         }
 
-        ThrowIfRefused(response);
         _items.Clear();
         _batch.ResetWrittenCount();
     }
@@ -196,7 +204,7 @@ internal sealed class DocumentLoader : IDisposable
         foreach (var (line, bytes) in _items)
         {
             byte[] body = [(byte)'[', .. _batch.WrittenSpan[bytes], (byte)']'];
-            var response = await SendAsync(body, cancellationToken).ConfigureAwait(false);
+            var response = await SendAsync(body, _step.IsDumped || _hasForcedKeys, cancellationToken).ConfigureAwait(false);
             if (!response.IsSuccess)
             {
                 throw _target.CreateException(Locate(line), response);
@@ -205,25 +213,67 @@ internal sealed class DocumentLoader : IDisposable
     }
 
     /// <summary>Each document of a batch has its own result, and the status says nothing about them.</summary>
-    private void ThrowIfRefused(ArangoResponse response)
+    /// <returns>The documents that were refused because the collection generates all keys itself.</returns>
+    private List<(int Line, Range Bytes)> CheckResults(ArangoResponse response, List<(int Line, Range Bytes)> items, bool mayRefuseKeys)
     {
-        using var results = JsonDocument.Parse(response.Body);
-        foreach (var (result, item) in results.RootElement.EnumerateArray().Zip(_items))
+        if (!response.IsSuccess)
         {
-            if (result.TryGetProperty("errorNum"u8, out var number)
-                && !(_operation == Operation.Remove && number.GetInt32() == DocumentNotFound))
+            throw _target.CreateException(Locate(items[0].Line), response);
+        }
+
+        var refused = new List<(int Line, Range Bytes)>();
+        using var results = JsonDocument.Parse(response.Body);
+        foreach (var (result, item) in results.RootElement.EnumerateArray().Zip(items))
+        {
+            if (!result.TryGetProperty("errorNum"u8, out var number))
+            {
+                continue;
+            }
+
+            if (mayRefuseKeys && number.GetInt32() is KeyUnexpected or KeyWithShardKeys)
+            {
+                refused.Add(item);
+            }
+            else if (!(_operation == Operation.Remove && number.GetInt32() == DocumentNotFound))
             {
                 throw new MigrationException(
                     $"{Locate(item.Line)}: the collection {_step.Collection} refused the document: {result.GetProperty("errorMessage")} "
                     + $"(error {number})");
             }
         }
+
+        return refused;
     }
 
-    private async Task<ArangoResponse> SendAsync(ReadOnlyMemory<byte> documents, CancellationToken cancellationToken)
+    /// <summary>Stores documents like those of a dump, in a collection that takes no keys from clients.</summary>
+    private async Task<ArangoResponse> ForceKeysAsync(List<(int Line, Range Bytes)> items, CancellationToken cancellationToken)
+    {
+        if (!_hasForcedKeys)
+        {
+            _hasForcedKeys = true;
+            var route = $"collection/{Uri.EscapeDataString(_step.Collection!)}/properties";
+            var rules = await _target.Database.Requests.SendOrThrowAsync(HttpMethod.Get, route, null, cancellationToken)
+                .ConfigureAwait(false);
+            _target.Report(new Remark(
+                $"{_step.File.Name} was loaded like a dump, without a schema or computed values, because its collection takes no _key",
+                IsWarning: rules["schema"] is not null || rules["computedValues"] is not null));
+        }
+
+        var body = new ArrayBufferWriter<byte>();
+        foreach (var (_, bytes) in items)
+        {
+            body.Write(body.WrittenCount == 0 ? "["u8 : ","u8);
+            body.Write(_batch.WrittenSpan[bytes]);
+        }
+
+        body.Write("]"u8);
+        return await SendAsync(body.WrittenMemory, restores: true, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<ArangoResponse> SendAsync(ReadOnlyMemory<byte> documents, bool restores, CancellationToken cancellationToken)
     {
         // As for arangorestore, isRestore keeps the keys where clients may not choose them, and does not compute values again.
-        var isRestore = _step.IsDumped ? "true" : "false";
+        var isRestore = restores ? "true" : "false";
         var overwriteMode = _operation == Operation.InsertOrReplace ? "replace" : "conflict";
         var path = $"_api/document/{Uri.EscapeDataString(_step.Collection!)}";
         using var content = new ReadOnlyMemoryContent(documents);

@@ -36,6 +36,12 @@ internal sealed class FilePlan
         }
 
         Remarks.AddRange(FindMissingAndDoubledFiles().Select(Remark.Warning));
+        if (_isDump && Graphs.Count == 0 && Collections.Exists(collection => collection.Type == CollectionDefinition.EdgeType)
+            && !files.Exists(file => file.Subject.StartsWith("_graphs", StringComparison.Ordinal)))
+        {
+            Remarks.Add(Remark.Warning(
+                "the dump has edges but no named graphs, which arangodump writes only with --include-system-collections"));
+        }
 
         // The parts of a split dump and the files of one number are in the order of their names.
         Steps =

@@ -62,13 +62,20 @@ internal sealed class MigrationTarget(TestDatabase database)
     public async Task CreateUnlessUnemulatedAsync(string route, Definition definition, CancellationToken cancellationToken)
     {
         var response = await PostAsync(route, definition.Body, cancellationToken).ConfigureAwait(false);
+        var advice = $"{definition.Body["type"]}" switch
+        {
+            "vector" => "ArangoDB 3.12 needs the startup option vector-index=true in the Options of the spec",
+            "fulltext" => "ArangoDB 4.0 has no fulltext indexes; use an inverted index there",
+            _ => null,
+        };
         if (IsUnemulated(response))
         {
-            Report(Remark.Warning($"{definition.Location} was not created, because the emulator does not support it"));
+            var remark = $"{definition.Location} was not created, because the emulator does not support it";
+            Report(Remark.Warning(advice is null ? remark : $"{remark}. {advice}"));
         }
         else if (!response.IsSuccess)
         {
-            throw CreateException(definition.Location, response);
+            throw CreateException(definition.Location, response, advice is null ? "" : $"{advice}.");
         }
     }
 

@@ -8,15 +8,18 @@ public sealed partial class ArangoServer
 {
     private const string SystemDatabase = "_system";
 
-    /// <summary>Creates a collection, with superuser rights.</summary>
+    /// <summary>Creates a collection, with superuser rights. One that a test creates is removed after that test.</summary>
     /// <param name="name">The name of the collection.</param>
     /// <param name="properties">Properties of the request, for example <c>numberOfShards</c> and <c>replicationFactor</c>. Default: the server's defaults.</param>
     /// <param name="database">Name of the database. Default: <c>_system</c>.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="ArangoRequestException">The server refused.</exception>
     public Task CreateCollectionAsync(
-        string name, JsonObject? properties = null, string database = SystemDatabase, CancellationToken cancellationToken = default) =>
-        GetRequests(database).CreateCollectionAsync(name, properties, cancellationToken);
+        string name, JsonObject? properties = null, string database = SystemDatabase, CancellationToken cancellationToken = default)
+    {
+        _connection.AddItemOfTest("collection", database, name);
+        return GetRequests(database).CreateCollectionAsync(name, properties, cancellationToken);
+    }
 
     /// <summary>Inserts a document, or each document of an array, with superuser rights.</summary>
     /// <param name="collection">Name of the collection.</param>
@@ -39,12 +42,16 @@ public sealed partial class ArangoServer
         string query, JsonObject? parameters = null, string database = SystemDatabase, CancellationToken cancellationToken = default) =>
         await GetRequests(database).QueryAsync(query, parameters, cancellationToken).ConfigureAwait(false);
 
+    /// <summary>Sends a request of a test, which failure points can select.</summary>
+    internal Task<ArangoResponse> SendForTestAsync(
+        HttpMethod method, string path, JsonNode? body, TimeSpan timeout, CancellationToken cancellationToken) => _connection.SendAsync(
+        this, Instance.FindFailurePointLink() ?? Endpoint, method, path, body, _noHeaders, timeout, cancellationToken);
+
     /// <summary>Returns the requests for the library's own work, which never hit a failure point.</summary>
     internal DatabaseRequests GetDirectRequests(string database) => GetRequests(database, Endpoint);
 
     /// <summary>A test's requests pass the link only for its failure points. Otherwise they work during a fault of the link.</summary>
-    private DatabaseRequests GetRequests(string database) =>
-        GetRequests(database, Instance.HasRequestFailurePoints() ? ClientEndpoint : Endpoint);
+    private DatabaseRequests GetRequests(string database) => GetRequests(database, Instance.FindFailurePointLink() ?? Endpoint);
 
     private DatabaseRequests GetRequests(string database, Uri endpoint)
     {

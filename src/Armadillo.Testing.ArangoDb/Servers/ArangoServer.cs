@@ -38,7 +38,7 @@ public sealed partial class ArangoServer
     /// <summary>The address at which the server listens, for example <c>http://127.0.0.1:8529/</c>.</summary>
     public Uri Endpoint => Instance.Endpoint!;
 
-    /// <summary>Where the code under test reaches it: the same as <see cref="Endpoint"/> without link faults, else its link.</summary>
+    /// <summary>Where the code under test reaches it: its link if it has one, and otherwise <see cref="Endpoint"/>.</summary>
     public Uri ClientEndpoint => Instance.ClientEndpoint!;
 
     /// <summary>The name of the user: <c>root</c>, unless the spec names another one.</summary>

@@ -8,12 +8,13 @@ using Armadillo.Testing.Kits;
 namespace Armadillo.Testing.ArangoDb.Servers;
 
 /// <summary>Connects to the servers of one running topology. A crash of any instance ends every request at once.</summary>
-internal sealed class ArangoTopologyClient(Topology topology, string? token, Func<HttpClient> createClient, TimeProvider time) : IDisposable
+internal sealed class ArangoTopologyClient(
+    Topology topology, string? token, Func<IReadOnlyList<Instance>, HttpClient> createClient, TimeProvider time) : IDisposable
 {
     /// <summary>For one request, so that a failure bundle is written within seconds.</summary>
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly HttpClient _client = createClient();
+    private readonly HttpClient _client = createClient([]);
     private readonly ConcurrentBag<HttpClient> _testClients = [];
     private readonly ConcurrentBag<HttpClient> _databaseClients = [];
     private readonly ConcurrentBag<string?> _earlierTokens = [];
@@ -42,7 +43,7 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
 
     public HttpClient CreateClient(Instance instance)
     {
-        var client = createClient();
+        var client = createClient([instance]);
         client.BaseAddress = instance.ClientEndpoint;
         client.DefaultRequestHeaders.Authorization = Authorization;
         _testClients.Add(client);
@@ -56,9 +57,13 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
         return client;
     }
 
+    /// <summary>Notes what the calling test creates, so that it is no leftover.</summary>
+    public void AddItemOfTest(string kind, string database, string name) => topology.AddItemOfTest(kind, $"{database}/{name}");
+
     public TestDatabase CreateDatabase(Instance instance, DatabaseLogin login) => new(login, [instance.ClientEndpoint!])
     {
         Servers = [instance],
+        OnCreating = (kind, name) => AddItemOfTest(kind, login.Database, name),
         OnClientCreated = client =>
         {
             _databaseClients.Add(client);

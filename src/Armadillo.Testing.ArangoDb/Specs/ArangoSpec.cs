@@ -133,14 +133,10 @@ public abstract record ArangoSpec : ITopologySpec
     /// <summary>
     /// Whether the data returns to the baseline after each test with exclusive access: documents, collections, indexes, users and
     /// permissions, or the keys of a standalone agency. An existing deployment is never reset. Default: yes with
-    /// <see cref="Migrations"/>. Otherwise no, so documents stay for the next test, and a new database, collection or user fails the test
-    /// as a leftover.
+    /// <see cref="Migrations"/>. Otherwise no, so documents stay for the next test, and a new database, collection or user is removed;
+    /// see <see cref="TestOptions.Leftovers"/>.
     /// </summary>
     /// <remarks>
-    /// <para>
-    /// The reset takes the slow path for a document that it cannot write back. That is the case if computed values alter the document, or
-    /// if it was removed from a collection that does not accept keys from clients, such as one with custom shard keys.
-    /// </para>
     /// <para>
     /// The baseline's documents are kept in the memory of the test process. After a test that wrote data, the reset compares the
     /// properties, indexes and checksum of each collection, and reads the keys of those that differ.

@@ -62,6 +62,7 @@ internal static class ArangoTopologyBuilder
             Container = arangod.Image is { } image ? new ContainerSpec(image) { Mounts = [.. spec.GetUserFiles().Select(file => new ContainerMount(file, file, IsReadOnly: true))] } : null,
             Scheme = GetScheme(spec),
             CreateProtocol = static () => new Wire.ArangoProtocol(),
+            AllowsClientLink = role == spec.EntryPointRole && spec is { TlsKeyFile: null, Http2: false, UnixSockets: false },
             Questions = answers => arguments.GetQuestions(role, answers),
             Arguments = context => arguments.Build(role, context),
             Environment = context => arguments.BuildEnvironment(role, context),

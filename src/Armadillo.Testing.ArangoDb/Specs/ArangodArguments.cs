@@ -181,7 +181,7 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
     {
         ArangoRole.Agent => GetAgentOptions(context),
         ArangoRole.DbServer => GetClusterServerOptions("PRIMARY", context),
-        ArangoRole.Coordinator => AddJavaScriptOptions(context, AddAdvertisedEndpoint(context.Self, GetClusterServerOptions("COORDINATOR", context)))
+        ArangoRole.Coordinator => AddJavaScriptOptions(context, AddAdvertisedEndpoint(context, GetCoordinatorOptions(context)))
             .With("foxx.force-update-on-startup", "true")
             .With(GetReplicationFactors(context.GetInstancesByRole(ArangoRole.DbServer.ToRoleName()).Count())),
         _ => AddJavaScriptOptions(context, StartupOptions.None),
@@ -214,6 +214,8 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
             .With("log.level", "agency=info");
     }
 
+    private StartupOptions GetCoordinatorOptions(PlanContext context) => GetClusterServerOptions("COORDINATOR", context);
+
     private StartupOptions GetClusterServerOptions(string role, PlanContext context)
     {
         var options = StartupOptions.None
@@ -235,10 +237,15 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
         : StartupOptions.None.With("cluster.default-replication-factor", "2");
 
     /// <summary>Clients that ask for the addresses of coordinators must not get those meant for other instances.</summary>
-    private StartupOptions AddAdvertisedEndpoint(InstanceAllocation self, StartupOptions options) =>
-        self.PeerPort == self.Port && self.AdvertisedAddress == self.Address
+    private StartupOptions AddAdvertisedEndpoint(PlanContext context, StartupOptions options)
+    {
+        // A link that only tests have exists for their failure points, which these clients must hit too.
+        var self = context.Self;
+        var port = context.ObservesConnections || self.PeerPort == self.Port ? self.ClientPort : self.Port;
+        return port == self.PeerPort && self.AdvertisedAddress == self.Address
             ? options
-            : options.With("cluster.my-advertised-endpoint", FormatEndpoint(self.Port, self.AdvertisedAddress));
+            : options.With("cluster.my-advertised-endpoint", FormatEndpoint(port, self.AdvertisedAddress));
+    }
 
     private StartupOptions AddJavaScriptOptions(PlanContext context, StartupOptions options) => _files.Value.AddTo(options)
         .With("javascript.app-path", Path.Combine(context.Self.Directories.Root, "apps"))

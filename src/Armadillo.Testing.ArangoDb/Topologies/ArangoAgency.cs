@@ -16,8 +16,9 @@ public sealed class ArangoAgency : ArangoTopology
         : base(topology, time, spec)
     {
         Agents = GetServersByRole(ArangoRole.Agent);
-        Agency = new AgencyClient(Topology, Agents, Changes, Spec.AgencyTimeout, time);
-        TestMarkWriter.Start(topology, Agency);
+        Agency = new AgencyClient(Topology, Agents, Changes, Spec.AgencyTimeout, time, isForTests: true);
+        DirectAgency = new AgencyClient(Topology, Agents, Changes, Spec.AgencyTimeout, time);
+        TestMarkWriter.Start(topology, DirectAgency);
     }
 
     /// <summary>The agents, in the order of their numbers.</summary>
@@ -25,4 +26,7 @@ public sealed class ArangoAgency : ArangoTopology
 
     /// <summary>Reads, writes and watches the agency.</summary>
     public IAgency Agency { get; }
+
+    /// <summary>The client for the library's own work, which never hits a failure point.</summary>
+    internal IAgency DirectAgency { get; }
 }

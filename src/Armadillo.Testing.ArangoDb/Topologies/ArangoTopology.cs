@@ -23,7 +23,11 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         Time = time;
         spec ??= topology.Plan.Spec.Parts.Select(part => part.Source).OfType<ArangoSpec>().FirstOrDefault()
             ?? throw new ArgumentException($"Topology '{topology.Name}' was not started from an ArangoDB spec.", nameof(topology));
-        _connection = new ArangoTopologyClient(topology, spec.CreateSecrets().GetToken(topology.Workspace.Directory), () => ArangoHttpClientFactory.CreateClient(topology, spec.Http2, spec.UnixSockets), time);
+        _connection = new ArangoTopologyClient(
+            topology,
+            spec.CreateSecrets().GetToken(topology.Workspace.Directory),
+            testedServers => ArangoHttpClientFactory.CreateClient(topology, spec.Http2, spec.UnixSockets, testedServers),
+            time);
         _session = spec.RenewToken is { } renewToken ? new UserSession(Token!, renewToken, token => _connection.Token = token, time) : null;
         Spec = spec;
         _servers = new ServerList(() => GetInstances(topology, spec), CreateServer);

@@ -41,6 +41,9 @@ internal sealed class ApiCall
     /// <summary>The stream transaction in which the client wants the request to run; null for none.</summary>
     public string? TransactionId => FindHeader("x-arango-trx-id") is { Length: > 0 } id ? id : null;
 
+    /// <summary>Whether the server only queues the request, and responds with 202.</summary>
+    public bool IsJob => FindHeader("x-arango-async") is "true" or "store";
+
     /// <summary>Returns whether an option in the query string is on; null when it is missing.</summary>
     public bool? IsOn(string option) =>
         Options[option] is { } value ? value.ToUpperInvariant() is "TRUE" or "YES" or "ON" or "Y" or "1" : null;

@@ -16,6 +16,7 @@ namespace Armadillo.Testing.ArangoDb.Wire;
 internal sealed class ArangoError(string name, int status, int number, Func<RequestStatement, string> getMessage) : ServerError(name)
 {
     public const int Conflict = 1200;
+    public const int UniqueConstraint = 1210;
 
     private const int PreconditionFailed = 412;
     private const int ServiceUnavailable = 503;
@@ -39,6 +40,8 @@ internal sealed class ArangoError(string name, int status, int number, Func<Requ
         {
             ArangoErrorReach.All => null,
             _ when route is ["agency", ..] => FindReasonToIgnoreInAgency(site),
+            _ when site.Request is ArangoRequest { IsJob: true } => "with x-arango-async, ArangoDB responds before it runs the request",
+            ArangoErrorReach.Documents when number == UniqueConstraint && OnlyRemoves(site.Statement) => "a removal violates no constraint",
             ArangoErrorReach.Locks when operation == StatementOperation.Begin => null,
             ArangoErrorReach.Locks when site.Request.TransactionId is not null => "a stream transaction takes its locks when it begins",
             ArangoErrorReach.Documents when route is ["collection", ..] => $"ArangoDB never responds to a truncation with '{this}'",
@@ -73,6 +76,9 @@ internal sealed class ArangoError(string name, int status, int number, Func<Requ
         return HttpInjection.Respond(site, reply);
     }
 
+    private static bool OnlyRemoves(RequestStatement statement) => statement.Tables
+        .Select(access => access.Kind).Where(kind => kind != TableAccessKind.Read).Distinct().ToList() is [TableAccessKind.Delete];
+
     private static ApiCall GetCall(ErrorSite site) => new(site.Request, body: null);
 
     /// <summary>In the agency, a write conflicts with another one if its precondition fails.</summary>
@@ -89,7 +95,9 @@ internal sealed class ArangoError(string name, int status, int number, Func<Requ
             throw new NotSupportedException("it has several transactions, each of which fails by itself");
         }
 
-        var hasPrecondition = only.GetArrayLength() > 1 && only[1].ValueKind == JsonValueKind.Object && only[1].GetPropertyCount() > 0;
+        // IAgency adds a precondition of its own to every write.
+        var hasPrecondition = only.GetArrayLength() > 1 && only[1].ValueKind == JsonValueKind.Object
+            && only[1].EnumerateObject().Any(key => !key.Name.StartsWith("/arango/.armadillo/", StringComparison.Ordinal));
         return hasPrecondition ? null : "in the agency, only a write with a precondition can conflict";
     }
 

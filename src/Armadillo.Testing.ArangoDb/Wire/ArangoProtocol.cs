@@ -80,6 +80,7 @@ internal sealed class ArangoProtocol : HttpWireProtocol
             Footprint = outline.AreTablesComplete ? CreateFootprint(outline.Tables) : null,
             Content = query is null ? call.Request.Content : null,
             Headers = query is null ? call.Request.Headers : [],
+            IsJob = call.IsJob,
             IsCounted = outline.Operation != StatementOperation.Unknown,
             ReadStatements = () => [query?.Read() ?? outline],
         };
@@ -102,6 +103,7 @@ internal sealed class ArangoProtocol : HttpWireProtocol
             Footprint = outline.AreTablesComplete ? CreateFootprint(outline.Tables) with { IsComplete = true } : null,
             Content = call.Request.Content,
             Headers = call.Request.Headers,
+            IsJob = call.IsJob,
             ReadStatements = documents.Read,
         };
     }

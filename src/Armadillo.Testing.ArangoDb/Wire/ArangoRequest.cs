@@ -12,6 +12,9 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
     /// <summary>Whether it begins a stream transaction, whose id is in the response.</summary>
     public bool IsBegin { get; init; }
 
+    /// <inheritdoc cref="ApiCall.IsJob"/>
+    public bool IsJob { get; init; }
+
     /// <summary>Whether it is a query whose response counts what it has read or written.</summary>
     public bool IsCounted { get; init; }
 

@@ -44,7 +44,7 @@ internal sealed class TestClass(Type type, IReadOnlyList<object?> suppliedArgume
         Run = TestTree.GetRun(currentTest) ?? (_ownRun = sharesFixtures
             ? throw new InvalidOperationException(
                 $"{type.Name} shares its fixtures with the assembly, which needs [assembly: {nameof(ArmadilloTestsAttribute)[..^"Attribute".Length]}].")
-            : new AssemblyRun(NUnitProgress.Capture()));
+            : new AssemblyRun(NUnitProgress.Capture()) { TestAssembly = type.Assembly });
         using (Run.Enter())
         {
             var arguments = FillInFixtures([.. TestTree.GetEnclosingFixtures(currentTest)]);

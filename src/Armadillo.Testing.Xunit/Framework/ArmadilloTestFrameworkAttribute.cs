@@ -66,7 +66,10 @@ internal sealed class ScopingExecutor(
             line => diagnostics.OnMessage(new DiagnosticMessage(line)),
             assembly.GetCustomAttribute<ArmadilloTestFrameworkAttribute>()?.Services,
             // For fixtures that ask for it in their constructor.
-            services => services.AddSingleton(diagnostics));
+            services => services.AddSingleton(diagnostics))
+        {
+            TestAssembly = assembly,
+        };
         var scopedTestCases = testCases
             .Select(test => test is IXunitTestCase xunit ? new ScopedTestCase(xunit, run) { SetUpProblem = SetUpProblem } : test)
             .ToList();

@@ -107,7 +107,10 @@ internal sealed class ScopingExecutor(ITestFrameworkExecutor inner, Assembly ass
             context.SendDiagnosticMessage,
             FindServicesType(),
             // For fixtures that ask for it in their constructor.
-            static services => services.AddSingleton<ITestContextAccessor>(TestContextAccessor.Instance));
+            static services => services.AddSingleton<ITestContextAccessor>(TestContextAccessor.Instance))
+        {
+            TestAssembly = assembly,
+        };
         var assemblyFinishedSink = new AssemblyFinishedSink(executionMessageSink);
         var scopedTestCases = testCases.Select(testCase => testCase is IXunitTestCase xunit ? ScopedTestCase.Wrap(xunit, run) : testCase).ToList();
         using (run.Enter())

@@ -52,6 +52,7 @@ internal static class Shop
             await SendAsync(arango, $$$"""POST /_db/shop/_api/transaction/begin {"collections":{"exclusive":["{{{name}}}"]}}""");
         })
         { IsFast = true },
+        Fast("use an autoincrement key", "POST /_db/shop/_api/document/numbered {}"),
         .. WithViews(Fast(
             "create a view",
             """POST /_db/shop/_api/view {"name":"new","type":"arangosearch","links":{"products":{"includeAllFields":true}}}""")),
@@ -63,7 +64,6 @@ internal static class Shop
         Change("remove a user", "DELETE /_api/user/clerk"),
         Change("drop a database", "DELETE /_api/database/shop"),
         Change("remove a graph", "DELETE /_db/shop/_api/gharial/taste"),
-        Change("use an autoincrement key", "POST /_db/shop/_api/document/numbered {}"),
         .. WithViews(
             Change("change a view", """PATCH /_db/shop/_api/view/catalog/properties {"cleanupIntervalStep":7}"""),
             Change("drop a view", "DELETE /_db/shop/_api/view/catalog")),

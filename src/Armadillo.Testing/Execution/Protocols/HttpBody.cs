@@ -22,6 +22,8 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
     /// <summary>Whether the client waits for an interim response before it sends the body.</summary>
     public bool ExpectsContinue { get; private set; }
 
+    public bool IsCompressed { get; private set; }
+
     public string? IdempotencyKey { get; private set; }
 
     public List<KeyValuePair<string, string>> Headers { get; } = [];
@@ -60,6 +62,9 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
                     break;
                 case "TRANSFER-ENCODING":
                     _isChunked = parts[^1].EndsWith("chunked", StringComparison.OrdinalIgnoreCase);
+                    break;
+                case "CONTENT-ENCODING":
+                    IsCompressed = !parts[^1].Equals("identity", StringComparison.OrdinalIgnoreCase);
                     break;
                 case "EXPECT":
                     ExpectsContinue = true;

@@ -185,6 +185,13 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         described.HttpTarget = request.HttpTarget;
         described.IdempotencyKey = _requestBody.IdempotencyKey;
         described.ExpectsInterimResponse = _requestBody.ExpectsContinue;
+        described.UnreadBodyReason = _requestBody switch
+        {
+            { IsCompressed: true } => "it is compressed",
+            { ExpectsContinue: true } => "the client sends it only after a 100 Continue",
+            { Content.IsKept: false } => $"it is too large (more than {ContentBuffer.Capacity / 1024} KiB)",
+            _ => null,
+        };
         return described;
     }
 

@@ -115,6 +115,9 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// <summary>The key with which the receiver of an HTTP request recognizes a copy.</summary>
     internal string? IdempotencyKey { get; set; }
 
+    /// <summary>Why the body of an HTTP request is unknown; null when it was read.</summary>
+    internal string? UnreadBodyReason { get; set; }
+
     /// <summary>Whether the client waits for a first part of the response before it goes on.</summary>
     internal bool ExpectsInterimResponse { get; set; }
 

@@ -45,8 +45,16 @@ public sealed class LifecycleOptions
     /// <summary>Turns on <see cref="TopologySpec.AllowLinkFaults"/> for every spec. Default: false.</summary>
     public bool AllowLinkFaults { get; set; }
 
-    /// <summary>Whether the links read the traffic, for sweeps. It needs <see cref="AllowLinkFaults"/>.</summary>
-    internal bool ObservesConnections { get; set; }
+    /// <summary>
+    /// Turns on <see cref="ObserveConnectionsAttribute"/>, which includes <see cref="AllowLinkFaults"/>, for every spec. Default: false.
+    /// </summary>
+    public bool ObserveConnections { get; set; }
+
+    /// <inheritdoc cref="TopologySpec.ObservesClients"/>
+    internal bool ObservesClients { get; set; }
+
+    /// <summary>Whether all connections pass links.</summary>
+    internal bool LinksAllConnections => AllowLinkFaults || ObserveConnections;
 
     /// <summary>
     /// Whether the data directory of each server process is on a separate disk that a test can fill. The disk is a tmpfs, so the data
@@ -72,13 +80,14 @@ public sealed class LifecycleOptions
         && MaxMemory is null or > 0 && MaxProcessors is null or > 0;
 
     private bool ChangesSpecs => StartTimeout is not null || StartRetries is not null || HealthInterval is not null
-        || GracePeriod is not null || Wrapper != ServerWrapper.None || CaptureTraffic || AllowLinkFaults;
+        || GracePeriod is not null || Wrapper != ServerWrapper.None || CaptureTraffic || LinksAllConnections || ObservesClients;
 
     /// <summary>Returns the spec with every value that is set here applied to it.</summary>
     internal TopologySpec ApplyTo(TopologySpec spec) => !ChangesSpecs ? spec : spec with
     {
-        AllowLinkFaults = spec.AllowLinkFaults || AllowLinkFaults,
-        ObservesConnections = spec.ObservesConnections || ObservesConnections,
+        AllowLinkFaults = spec.AllowLinkFaults || LinksAllConnections,
+        ObservesConnections = spec.ObservesConnections || ObserveConnections,
+        ObservesClients = ObservesClients,
         StartTimeout = StartTimeout is { } timeout && timeout * spec.Instances.Count > spec.StartTimeout ? timeout * spec.Instances.Count : spec.StartTimeout,
         Instances = AddRecorder([.. spec.Instances.Select(instance => ApplyTimesTo(Wrap(instance)))]),
     };

@@ -42,9 +42,13 @@ public sealed class TestOptions
     public string? BundleDirectory { get; set; }
 
     /// <summary>
-    /// The response to objects that a test created without this library's handles and did not remove. Default: the test fails.
+    /// The response to objects that a test has created and not removed. By default, the test fails unless it has created them with a method
+    /// of this library, such as <c>CreateCollectionAsync</c>. A value that you set applies to those too.
     /// </summary>
-    public LeftoverMode Leftovers { get; set; } = LeftoverMode.Fail;
+    public LeftoverMode Leftovers { get => ChosenLeftovers ?? LeftoverMode.Fail; set => ChosenLeftovers = value; }
+
+    /// <summary>Null unless code or configuration has set <see cref="Leftovers"/>.</summary>
+    internal LeftoverMode? ChosenLeftovers { get; set; }
 
     /// <summary>
     /// Whether each server is dumped after every reset and compared with its baseline. A difference fails the test. Default: false.

@@ -6,12 +6,12 @@ namespace Armadillo.Testing.Plans;
 internal sealed class InstanceAllocator(PortLeases ports)
 {
     /// <summary>Returns what instances have that run already. Leases their ports again.</summary>
-    /// <param name="spec">Their topology, without links and fixed ports.</param>
+    /// <param name="spec">Their topology, without link faults and fixed ports.</param>
     /// <param name="servers">What they have.</param>
     /// <param name="leases">Gets the leases.</param>
     /// <param name="hasHostNetwork">Whether the network of the container engine is that of this machine.</param>
     /// <exception cref="PortException">Another topology uses one of the ports.</exception>
-    public static List<InstanceAllocation> Resume(TopologySpec spec, EarlierServers servers, List<PortLease> leases, bool hasHostNetwork)
+    public List<InstanceAllocation> Resume(TopologySpec spec, EarlierServers servers, List<PortLease> leases, bool hasHostNetwork)
     {
         leases.AddRange(servers.Ports.Values.SelectMany(instancePorts => instancePorts).Select(port => PortLeases.Resume(port.Value)));
         return
@@ -22,6 +22,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 Role = instance.Role,
                 Directories = servers.Workspace.GetInstanceDirectories(instance.Name),
                 Ports = servers.Ports[instance.Name],
+                ClientPorts = LinkClients(spec, instance, servers.Ports[instance.Name], () => ResumeLinkPort(instance, servers, leases)),
                 IsInContainer = instance.Container is not null,
                 ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
                 AdvertisedAddress = GetAdvertisedAddress(spec, instance, hasHostNetwork),
@@ -83,7 +84,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 Directories = workspace.CreateInstanceDirectories(instance.Name),
                 Ports = instancePorts,
                 PeerPorts = spec.AllowLinkFaults ? peerPorts : instancePorts,
-                ClientPorts = spec.AllowLinkFaults ? clientPorts : instancePorts,
+                ClientPorts = spec.AllowLinkFaults ? clientPorts : LinkClients(spec, instance, instancePorts, () => LeaseLinkPort(leases)),
                 IsInContainer = instance.Container is not null,
                 FixedPorts = [.. instance.Ports.Select(port => port.Number).OfType<int>()],
                 ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
@@ -92,6 +93,32 @@ internal sealed class InstanceAllocator(PortLeases ports)
         }
 
         return problems.Count == 0 ? allocations : throw new SpecException($"Topology '{spec.Name}'", problems);
+    }
+
+    /// <summary>Returns the ports for tests in a topology without link faults. A port that the user has chosen stays.</summary>
+    private static IReadOnlyList<KeyValuePair<string, int>> LinkClients(
+        TopologySpec spec, InstanceSpec instance, IReadOnlyList<KeyValuePair<string, int>> instancePorts, Func<int> leasePort)
+    {
+        var isLinked = spec.ObservesClients && spec.CanLinkClients(instance)
+            && instance.Ports[0] is { Number: null, PreferredNumber: null };
+        if (!isLinked || instancePorts.Count == 0)
+        {
+            return instancePorts;
+        }
+
+        return [new(instancePorts[0].Key, leasePort()), .. instancePorts.Skip(1)];
+    }
+
+    /// <summary>The server may advertise the port of its link.</summary>
+    private int ResumeLinkPort(InstanceSpec instance, EarlierServers servers, List<PortLease> leases)
+    {
+        if (servers.LinkPorts is null || !servers.LinkPorts.TryGetValue(instance.Name, out var port))
+        {
+            return LeaseLinkPort(leases);
+        }
+
+        leases.Add(PortLeases.Resume(port));
+        return port;
     }
 
     private int LeaseLinkPort(List<PortLease> leases)
@@ -145,4 +172,8 @@ internal sealed class InstanceAllocator(PortLeases ports)
 /// <summary>Servers that an earlier run has planned and started, and that still run.</summary>
 /// <param name="Workspace">Their directory.</param>
 /// <param name="Ports">The ports of each by name.</param>
-internal sealed record EarlierServers(Workspace Workspace, IReadOnlyDictionary<string, IReadOnlyList<KeyValuePair<string, int>>> Ports);
+/// <param name="LinkPorts">The port of the link for clients, for those that were planned with one.</param>
+internal sealed record EarlierServers(
+    Workspace Workspace,
+    IReadOnlyDictionary<string, IReadOnlyList<KeyValuePair<string, int>>> Ports,
+    IReadOnlyDictionary<string, int>? LinkPorts);

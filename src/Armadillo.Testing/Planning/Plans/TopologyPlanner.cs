@@ -56,7 +56,7 @@ internal sealed class TopologyPlanner(
 
             var hasHostNetwork = await IsHostNetworkLocalAsync(spec.Instances).ConfigureAwait(false);
             var allocations = earlier is not null
-                ? InstanceAllocator.Resume(spec, earlier, leases, hasHostNetwork)
+                ? _allocator.Resume(spec, earlier, leases, hasHostNetwork)
                 : _allocator.Allocate(spec, spec.Instances, workspace, leases, hasHostNetwork);
             for (var index = 0; index < allocations.Count; index++)
             {
@@ -207,7 +207,7 @@ internal sealed class TopologyPlanner(
 
         plan = plan with { Access = await DescribeAccessAsync(plan.Endpoint, context.Self.Ports).ConfigureAwait(false) };
         var peerAccess = plan.Access;
-        if (!ReferenceEquals(context.Self.PeerPorts, context.Self.Ports))
+        if (!ReferenceEquals(context.Self.ClientPorts, context.Self.Ports))
         {
             peerAccess = await DescribeAccessAsync(plan.PeerEndpoint, context.Self.PeerPorts).ConfigureAwait(false);
             var clientAccess = await DescribeAccessAsync(plan.ClientEndpoint, context.Self.ClientPorts).ConfigureAwait(false);

@@ -56,6 +56,9 @@ public sealed record InstanceAllocation
     /// </summary>
     public IReadOnlyDictionary<string, string> Access { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Whether tests reach its first port through a link.</summary>
+    internal bool HasClientLink => Ports.Count > 0 && ClientPort != Port;
+
     /// <summary>Its position among the instances of its role, from 1.</summary>
     internal int Index { get; init; } = 1;
 

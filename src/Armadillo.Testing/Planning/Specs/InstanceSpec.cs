@@ -100,6 +100,13 @@ public sealed record InstanceSpec
     public Func<IWireProtocol>? CreateProtocol { get; init; }
 
     /// <summary>
+    /// For kits: whether failure points can select the requests of tests to its first port without <c>[ObserveConnections]</c>. The kit's
+    /// clients must then use <c>FindFailurePointLink</c>. Default: false.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool AllowsClientLink { get; init; }
+
+    /// <summary>
     /// Creates an ADO.NET connection through which a sweep reads the rows of a server without a kit, so that it needs no invariant. The
     /// callback gets the server's own values, such as <c>connectionString</c>, <c>host</c> and <c>port</c>, which lead past its link. The
     /// sweep opens and disposes the connection, and finds the tables in <c>INFORMATION_SCHEMA</c>. Default: none.

@@ -61,6 +61,12 @@ public sealed record TopologySpec
     /// <summary>Whether the links read the traffic, for sweeps. It needs <see cref="AllowLinkFaults"/>.</summary>
     internal bool ObservesConnections { get; init; }
 
+    /// <summary>Whether tests get the address of an observed link for each instance that <see cref="CanLinkClients"/>.</summary>
+    internal bool ObservesClients { get; init; }
+
+    internal bool CanLinkClients(InstanceSpec instance) =>
+        instance is { AllowsClientLink: true, IsLaunched: true, Ports.Count: > 0 } && ListenAddress == "127.0.0.1";
+
     /// <summary>The address of this machine on which all servers listen, for example <c>::1</c>. Default: <c>127.0.0.1</c>. Link faults need the default.</summary>
     public string ListenAddress { get; init; } = "127.0.0.1";
 

@@ -28,7 +28,12 @@ internal static class ConsoleLine
         {
             try
             {
-                using var console = OpenConsole();
+                if (HostPlatform.IsLinux && RunnerOutput.FindRunner() is { } runner && RunnerOutput.TryWrite(runner, bytes))
+                {
+                    return;
+                }
+
+                using var console = Console.OpenStandardOutput();
                 console.Write(bytes);
             }
             catch (IOException)
@@ -37,30 +42,4 @@ internal static class ConsoleLine
             }
         }
     }
-
-    private static Stream OpenConsole()
-    {
-        // Runners read the standard output of the test program and drop such lines: `dotnet test`, xUnit v3 and the Microsoft testing platform.
-        // The runner's own output is shown, so the line goes there.
-        if (HostPlatform.IsLinux && Environment.GetCommandLineArgs().Any(argument => argument is "--parentprocessid" or "@@" or "--dotnet-test-pipe")
-            && ProcStat.TryRead(Environment.ProcessId, out var self))
-        {
-            // `dotnet test` starts the program of xUnit v3 by a test host, whose output is dropped, too.
-            var isParentTestHost = ProcFile.Contains(self.ParentPid, "cmdline"u8, "\0--parentprocessid\0"u8);
-            var runner = isParentTestHost && ProcStat.TryRead(self.ParentPid, out var testHost) ? testHost.ParentPid : self.ParentPid;
-
-            // A file is the last choice: the runner's next line overwrites a part of ours.
-            var streams = Enumerable.Range(1, 2).Select(descriptor => TryOpen($"/proc/{runner}/fd/{descriptor}")).OfType<FileStream>().ToList();
-            if (streams.OrderBy(stream => stream.CanSeek).FirstOrDefault() is { } console)
-            {
-                streams.Where(stream => stream != console).ToList().ForEach(stream => stream.Dispose());
-                return console;
-            }
-        }
-
-        return Console.OpenStandardOutput();
-    }
-
-    private static FileStream? TryOpen(string path) =>
-        FileErrors.ReadOr(null, () => new FileStream(path, FileMode.Append, FileAccess.Write));
 }

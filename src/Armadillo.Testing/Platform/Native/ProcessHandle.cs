@@ -9,9 +9,26 @@ internal static class ProcessHandle
 {
     private const nint PidfdSendSignal = 424;
     private const nint PidfdOpen = 434;
+    private const nint PidfdGetFd = 438;
 
     /// <summary>Opens the process; negative when it is gone or the kernel is too old.</summary>
     internal static int Open(int pid) => (int)LibC.SystemCall(PidfdOpen, pid, 0, 0, 0);
+
+    /// <summary>
+    /// Duplicates a file descriptor of a process, with its position (pidfd_getfd(2), kernel 5.6). Negative when that is not permitted.
+    /// </summary>
+    internal static int Duplicate(int pid, int descriptor)
+    {
+        var handle = Open(pid);
+        if (handle < 0)
+        {
+            return handle;
+        }
+
+        var copy = (int)LibC.SystemCall(PidfdGetFd, handle, descriptor, 0, 0);
+        _ = LibC.Close(handle);
+        return copy;
+    }
 
     /// <summary>Sends a signal to exactly this process. <see langword="false"/> when it is gone.</summary>
     internal static bool Signal(int pid, long startTicks, int signal)

@@ -35,6 +35,10 @@ internal sealed class InstanceFailurePoints : IRequestTarget
 
     public bool HasProtocol => _parts.Plan.Spec.CreateProtocol is not null;
 
+    public string AdviceOnBypass => _parts.Plan.Spec.AllowsClientLink && !_parts.Plan.Allocation.HasClientLink
+        ? "Only the library's own clients can hit this point. For a driver or an application, put [ObserveConnections] on the test class."
+        : "";
+
     /// <summary>Returns the listener for the next launch; null when the instance has no failure points.</summary>
     public FailurePointListener? Listen()
     {
@@ -87,14 +91,19 @@ internal sealed class InstanceFailurePoints : IRequestTarget
         return _parts.Stop.KillAsync(run, CancellationToken.None);
     }
 
+    /// <summary>Returns the links through which tests reach it, in the order of its ports; null when it takes no part in links.</summary>
+    public List<LinkTarget>? FindLinksOfTests() => RequestPoints.Links?.Callers.Endpoints
+        .FirstOrDefault(endpoint => endpoint.Name == Name)?.Targets.Where(target => target.IsForTests).ToList();
+
     public LinkTarget GetLink()
     {
-        var links = RequestPoints.Links?.Callers.Endpoints.FirstOrDefault(endpoint => endpoint.Name == Name)?.Targets;
+        _parts.Host.OpenClientLink(_parts.Instance);
+        var links = FindLinksOfTests();
         if (links is null or [{ IsObserved: false }, ..])
         {
             throw new InvalidOperationException(
                 $"The requests to {Name} are not observed, so no failure point can select them. Put [ObserveConnections] on the class of "
-                + "the fixture, or on a class derived from it: [ObserveConnections] public sealed class Servers : TheFixture;");
+                + "the fixture, on the test class or on the assembly.");
         }
 
         return links is [var first, ..]

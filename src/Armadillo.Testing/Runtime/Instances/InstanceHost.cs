@@ -37,6 +37,9 @@ internal sealed record InstanceHost(string Topology, EventLog Events, Deadlines 
     /// <summary>Tells the links that an instance, by name, has lost its process or is about to get one.</summary>
     public required Action<string, bool> SetInstanceDown { get; init; }
 
+    /// <summary>Gives an instance a link for failure points, if its kit allows that.</summary>
+    public required Action<Instance> OpenClientLink { get; init; }
+
     /// <summary>Whether an earlier run has started the instances, so that their logs have begun.</summary>
     public bool IsContinued { get; init; }
 

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Armadillo.Testing.Instances;
 
 /// <summary>How tests use a topology at the moment.</summary>
@@ -14,6 +16,9 @@ internal sealed class TestUse(string topology)
 
     /// <summary>Whether the last test timed out, so that a server that does not react probably hangs.</summary>
     public bool HasTestTimedOut { get; set; }
+
+    /// <summary>What the test with exclusive access has created with the methods of a kit, as its leftover checks name it.</summary>
+    public ConcurrentQueue<(string Kind, string Item)> CreatedItems { get; } = [];
 
     /// <summary>Refuses an operation that would disturb tests that use the topology in parallel.</summary>
     /// <exception cref="InvalidOperationException">Tests use it in parallel.</exception>

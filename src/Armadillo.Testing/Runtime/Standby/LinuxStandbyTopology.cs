@@ -90,7 +90,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
         spec.Instances.Any(instance => !instance.IsLaunched) ? "the servers are run by others"
         : spec.Instances.FirstOrDefault(instance => instance.HasFailurePoints) is { } application
             ? $"{application.Name} asks the test process at its failure points"
-        : spec.AllowLinkFaults || services.Topologies.LifecycleOptions.AllowLinkFaults
+        : spec.AllowLinkFaults || services.Topologies.LifecycleOptions.LinksAllConnections
             ? $"with {nameof(spec.AllowLinkFaults)} the servers communicate through the test process"
         : services.Topologies.LifecycleOptions.AllowDiskFaults
             ? $"with {nameof(LifecycleOptions.AllowDiskFaults)} the disks of the servers belong to the test process"
@@ -134,6 +134,8 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
                 .Where(server => server.Process is not null)
                     .Select(server => new StandbyServer(server.Name, server.Process!.Id, server.Process.Identity, server.Process.Marker))],
             Ports = topology.Instances.ToDictionary(instance => instance.Name, instance => instance.Plan.Allocation.Ports),
+            LinkPorts = topology.Instances.Select(instance => instance.Plan.Allocation).Where(server => server.HasClientLink)
+                .ToDictionary(server => server.Name, server => server.ClientPort),
             Spec = started.Spec,
             Plan = started.Plan,
         };
@@ -210,7 +212,10 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             }
 
             workspace = services.Workspaces.TakeOver(entry.Directory);
-            plan = await services.Planner.PlanAsync(spec, () => services.Topologies.CreateDeadlines().Within(spec.StartTimeout), cancellationToken, new EarlierServers(workspace, entry.Ports)).ConfigureAwait(false);
+            var earlier = new EarlierServers(workspace, entry.Ports, entry.LinkPorts);
+            plan = await services.Planner
+                .PlanAsync(spec, () => services.Topologies.CreateDeadlines().Within(spec.StartTimeout), cancellationToken, earlier)
+                .ConfigureAwait(false);
             if (StoredFingerprint.FindDifference(entry.Plan, await DescribeAsync(plan).ConfigureAwait(false)) is { } difference)
             {
                 throw new NotSupportedException($"{difference} has changed");

@@ -47,6 +47,9 @@ internal sealed record StandbyEntry
     /// <summary>The ports of each server.</summary>
     public required IReadOnlyDictionary<string, IReadOnlyList<KeyValuePair<string, int>>> Ports { get; init; }
 
+    /// <summary>The port of the link for clients, for each server with one; null in the entry of an earlier version.</summary>
+    public IReadOnlyDictionary<string, int>? LinkPorts { get; init; }
+
     /// <summary>What the spec was.</summary>
     public required IReadOnlyDictionary<string, string> Spec { get; init; }
 

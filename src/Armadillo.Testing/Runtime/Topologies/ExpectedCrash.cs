@@ -32,6 +32,7 @@ public sealed class ExpectedCrash : IDisposable
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The report of the exit.</returns>
     /// <exception cref="TimeoutException">The process is still running.</exception>
+    /// <exception cref="InvalidOperationException">The test has killed the process, which is no crash.</exception>
     /// <exception cref="InstanceCrashedException">Another instance crashed.</exception>
     public Task<CrashReport> WaitAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) => _owner.CancelOnCrashAsync(
         async token =>
@@ -40,6 +41,7 @@ public sealed class ExpectedCrash : IDisposable
             using var limit = _deadlines.Within(timeout ?? DefaultTimeout).CreateTokenSource(token);
             try
             {
+                await ThrowIfKilledAsync(limit.Token).ConfigureAwait(false);
                 return await _report.Task.WaitAsync(limit.Token).ConfigureAwait(false);
             }
             catch (OperationCanceledException e) when (!token.IsCancellationRequested)
@@ -55,4 +57,20 @@ public sealed class ExpectedCrash : IDisposable
     public void Dispose() => _owner.Forget(this);
 
     internal void SetReport(CrashReport report) => _report.TrySetResult(report);
+
+    private async Task ThrowIfKilledAsync(CancellationToken cancellationToken)
+    {
+        if (IsForStart || Instance.Parts.Run is not { } run)
+        {
+            return;
+        }
+
+        await Task.WhenAny(_report.Task, run.ExitHandled.Task).WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (Report is null && run is { IsKillRequested: true, IsExitRequested: true })
+        {
+            throw new InvalidOperationException(
+                $"{Instance.Name} was killed on request, as by KillAsync, which is no crash and has no report. To crash it, call "
+                + "SignalAsync(ProcessSignal.Kill) on its Instance.");
+        }
+    }
 }

@@ -29,6 +29,7 @@ internal sealed class InstanceChanges(TopologyParts parts) : IDisposable
         try
         {
             parts.Links?.Add(parts.AsLinkEndpoint(instance));
+            parts.ClientLinks.OpenPlanned([instance]);
             await parts.Containers.PrepareAsync([plan], line => parts.Events.Append(new Note(line)), cancellationToken).ConfigureAwait(false);
             await parts.Disks.PrepareAsync([plan], cancellationToken).ConfigureAwait(false);
             await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
@@ -82,7 +83,7 @@ internal sealed class InstanceChanges(TopologyParts parts) : IDisposable
     private Task ForgetAsync(Instance instance)
     {
         parts.Instances.Remove(instance);
-        parts.Links?.Remove(instance.Name);
+        parts.AnyLinks?.Remove(instance.Name);
         if (_addedLeases.Remove(instance, out var leases))
         {
             Release(leases);

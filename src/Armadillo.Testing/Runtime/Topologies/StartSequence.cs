@@ -37,6 +37,7 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
             parts.Deadlines.Start = parts.Deadlines.After(StartTimeout);
             parts.Monitors.WatchResources();
             parts.Links?.Listen();
+            parts.ClientLinks.OpenPlanned(parts.Instances);
         }
         catch (Exception e)
         {

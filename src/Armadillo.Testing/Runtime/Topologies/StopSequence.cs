@@ -158,6 +158,7 @@ internal sealed class StopSequence(TopologyParts parts)
         await Task.WhenAll(parts.Instances.Select(instance => _problems.TryAsync(() => instance.Parts.Stop.KillIfRunningAsync(CancellationToken.None)))).ConfigureAwait(false);
         await Task.WhenAll(parts.Instances.Select(instance => _problems.TryAsync(instance.Plan.ReleaseLeaseAsync))).ConfigureAwait(false);
         await _problems.TryAsync(() => parts.Links?.DisposeAsync().AsTask() ?? Task.CompletedTask).ConfigureAwait(false);
+        await _problems.TryAsync(() => parts.ClientLinks.DisposeAsync().AsTask()).ConfigureAwait(false);
         await _problems.TryAsync(() => parts.Containers.DisposeAsync().AsTask()).ConfigureAwait(false);
     }
 

@@ -42,8 +42,9 @@ internal sealed class TopologyActivity(Topology topology)
     /// <summary>Whether the first start was not over in time. The servers of such a system are not watched after restarts.</summary>
     public bool IsNeverIdle { get; private set; }
 
-    private IEnumerable<int> ClientPorts =>
-        topology.Instances.SelectMany(instance => instance.Plan.Allocation.ClientPorts).Select(port => port.Value);
+    private IEnumerable<int> ClientPorts => topology.Instances.Select(instance => instance.Plan.Allocation)
+        .SelectMany(server => topology.Plan.Spec.AllowLinkFaults ? server.ClientPorts : server.ClientPorts.Union(server.Ports))
+        .Select(port => port.Value);
 
     private TestOptions Options => topology.Parts.Services.Provider.GetRequiredService<IOptions<TestOptions>>().Value;
 

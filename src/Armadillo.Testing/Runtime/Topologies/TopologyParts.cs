@@ -37,6 +37,7 @@ internal sealed class TopologyParts : IDisposable
         Crashes = new Crashes(this);
         Sanitizers = new SanitizerFindings(services.CrashOptions, Events, Workspace);
         Monitors = new Monitors(this);
+        ClientLinks = new ClientLinks(this);
         Host = new InstanceHost(Name, Events, Deadlines, Use, Monitors.StoppingToken)
         {
             Secrets = Secrets,
@@ -45,9 +46,10 @@ internal sealed class TopologyParts : IDisposable
             Hangs = Hangs,
             Sanitizers = Sanitizers,
             Disks = Disks,
-            RequestPoints = new RequestFailurePoints(() => Links),
+            RequestPoints = new RequestFailurePoints(() => AnyLinks),
+            OpenClientLink = ClientLinks.Open,
             GetContainerLauncher = () => Containers.Launcher,
-            SetInstanceDown = (name, isDown) => Links?.SetInstanceDown(name, isDown),
+            SetInstanceDown = (name, isDown) => AnyLinks?.SetInstanceDown(name, isDown),
             IsContinued = plan.IsContinued,
         };
         foreach (var instance in plan.Instances)
@@ -102,6 +104,11 @@ internal sealed class TopologyParts : IDisposable
     /// <summary>The links between the instances; null when they reach each other directly.</summary>
     public TopologyLinks? Links { get; }
 
+    public ClientLinks ClientLinks { get; }
+
+    /// <summary>The links of all connections, or else those of the clients alone.</summary>
+    public TopologyLinks? AnyLinks => Links ?? ClientLinks.Links;
+
     public TopologyFaults Faults { get; }
 
     public HeldFailurePoints HeldFailurePoints { get; } = new();
@@ -119,7 +126,8 @@ internal sealed class TopologyParts : IDisposable
     public LinkEndpoint AsLinkEndpoint(Instance instance)
     {
         var allocation = instance.Plan.Allocation;
-        var protocol = Plan.Spec.ObservesConnections ? instance.Plan.Spec.CreateProtocol?.Invoke() : null;
+        var observesTests = Plan.Spec.ObservesConnections || (Plan.Spec.ObservesClients && Plan.Spec.CanLinkClients(instance.Plan.Spec));
+        var protocol = observesTests ? instance.Plan.Spec.CreateProtocol?.Invoke() : null;
         var targets = GetTargets(allocation.PeerPorts, isForTests: false).Concat(GetTargets(allocation.ClientPorts, isForTests: true));
         return new LinkEndpoint(instance.Name, [.. targets], () => instance.LastProcess, () => instance.IsLaunching);
 
@@ -130,7 +138,7 @@ internal sealed class TopologyParts : IDisposable
             {
                 Upstream = instance.Plan.Upstream,
                 IsForTests = isForTests,
-                IsObserved = Plan.Spec.ObservesConnections,
+                IsObserved = isForTests ? observesTests : Plan.Spec.ObservesConnections,
                 Protocol = port.Key == allocation.Ports[0].Key ? protocol : null,
             };
     }

@@ -47,7 +47,7 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
 
     private AssemblyRun Begin(Assembly assembly)
     {
-        var run = new AssemblyRun(writeProgress, getServicesType(assembly)) { CanSweepSuite = false };
+        var run = new AssemblyRun(writeProgress, getServicesType(assembly)) { CanSweepSuite = false, TestAssembly = assembly };
         run.SetUps.AreCreatedOnDemand = true;
         EarlyFixtures.MoveTo(run);
         return run;

@@ -63,6 +63,7 @@ public static class ArmadilloServiceCollectionExtensions
     private static void AddTestServices(this IServiceCollection services)
     {
         services.AddOptions<TestOptions>();
+        UnsetDefaults.AddTo(services);
         services.AddArmadilloSection<TestOptions>("Tests");
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TestOptions>, TestOptionsValidator>());
         services.TryAddSingleton<BaselineStore>();

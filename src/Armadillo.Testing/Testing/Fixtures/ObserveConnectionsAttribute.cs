@@ -6,6 +6,10 @@ namespace Armadillo.Testing;
 /// </summary>
 /// <remarks>
 /// <para>
+/// Put it on a fixture, a test class or the assembly. On a test class, it applies to all fixtures of the types that the class declares,
+/// or to all fixtures if the class declares none.
+/// </para>
+/// <para>
 /// A race sweep orders a connection that it cannot read by turns. A replay names a turn by its number, as in <c>A's request #2/3</c>. Any
 /// two turns to a server may conflict, and a turn with the size of a background job's poll is not held.
 /// </para>
@@ -35,5 +39,5 @@ namespace Armadillo.Testing;
 /// public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
 /// </code>
 /// </example>
-[AttributeUsage(AttributeTargets.Class)]
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly)]
 public sealed class ObserveConnectionsAttribute : Attribute;

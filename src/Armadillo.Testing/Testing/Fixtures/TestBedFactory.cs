@@ -20,6 +20,8 @@ internal sealed record FixtureDefinition
 
     public required Func<bool> GetTestsShareData { get; init; }
 
+    public required Func<bool> GetObserveConnections { get; init; }
+
     /// <summary>Whether fixtures with equal specs share their servers by default.</summary>
     public required bool SharesEqualServers { get; init; }
 
@@ -58,7 +60,9 @@ internal static class TestBedFactory
         }
 
         var defaultServices = collection.ToList();
-        ApplyAttributes(definition.Fixture.GetType(), collection, sweepsSuite: assemblyRun?.SuiteSweep is not null);
+        var observation = new ObservationRequests(definition.Fixture.GetType(), assemblyRun);
+        var isObserved = assemblyRun?.SuiteSweep is not null || definition.GetObserveConnections() || observation.HasAttribute;
+        ApplyAttributes(definition.Fixture.GetType(), collection, isObserved);
         if (definition.GetTestsShareData() && assemblyRun?.SuiteSweep is null)
         {
             collection.Configure<TestOptions>(static options => options.SharesData = true);
@@ -90,6 +94,10 @@ internal static class TestBedFactory
                 options.Sharing = FindConfiguredSharing(services, fallback: TopologySharing.EqualSpecs);
             }
 
+            // Equal fixtures must get the same result, or they would no longer share their servers.
+            services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.Lifecycle.ObservesClients = services
+                .GetServices<KitFailurePoints>()
+                .Any(points => observation.AsksFor(points.Type, includesOtherFixtures: options.Sharing == TopologySharing.EqualSpecs));
             var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
             {
                 Summary = assemblyRun?.TimeSummary,
@@ -163,19 +171,19 @@ internal static class TestBedFactory
         return options.Sharing;
     }
 
-    private static void ApplyAttributes(Type fixtureType, IServiceCollection collection, bool sweepsSuite)
+    private static void ApplyAttributes(Type fixtureType, IServiceCollection collection, bool isObserved)
     {
         if (fixtureType.IsDefined(typeof(AllowLinkFaultsAttribute), inherit: true))
         {
             collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowLinkFaults = true);
         }
 
-        if (sweepsSuite || fixtureType.IsDefined(typeof(ObserveConnectionsAttribute), inherit: true))
+        if (isObserved)
         {
             collection.Configure<ArmadilloOptions>(static options =>
             {
                 options.Lifecycle.AllowLinkFaults = true;
-                options.Lifecycle.ObservesConnections = true;
+                options.Lifecycle.ObserveConnections = true;
             });
         }
 

@@ -134,6 +134,12 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     public virtual bool TestsShareData { get; init; }
 
     /// <summary>
+    /// Turns on <see cref="ObserveConnectionsAttribute"/> for this fixture, as in <c>new PostgresFixture { ObserveConnections = true }</c>.
+    /// Default: false, so the attribute and the setting decide.
+    /// </summary>
+    public bool ObserveConnections { get; init; }
+
+    /// <summary>
     /// Whether the baseline includes the startup of an application that one test starts and later tests share. Prefer
     /// <see cref="BaselineApplication"/>, which is also fast with an application for each test. Default: false, unless
     /// <see cref="TestOptions.BaselineAfterStartup"/> is configured.
@@ -366,6 +372,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             Fixture = Outermost,
             GetBaselineApplication = () => ApplicationSource.Choose(BaselineApplication, BaselineApplicationAsync),
             GetTestsShareData = () => TestsShareData,
+            GetObserveConnections = () => ObserveConnections,
             SharesEqualServers = TSpec.SharesEqualServers,
             CreatesData = onStartedAsync.Method.DeclaringType != typeof(TopologyFixture<TSpec>),
             AddDefaultServices = static services =>

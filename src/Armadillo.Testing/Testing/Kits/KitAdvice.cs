@@ -18,3 +18,6 @@ internal sealed record KitAdvice(string Text, string Advice)
     public static List<string> Find(IServiceProvider services, Func<string, bool> hasOccurred) =>
         [.. services.GetServices<KitAdvice>().Where(advice => hasOccurred(advice.Text)).Select(advice => advice.Advice).Distinct()];
 }
+
+/// <summary>Finds what a kit has to say about the state of each of its servers before a test.</summary>
+internal sealed record KitStateHints(Func<CancellationToken, Task<string?[]>> FindAsync);

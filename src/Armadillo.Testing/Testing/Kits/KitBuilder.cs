@@ -77,6 +77,27 @@ public sealed class KitBuilder<TServer>
         return this;
     }
 
+    /// <summary>Adds a hint to a failed test about the state in which it has found a server.</summary>
+    /// <param name="findAsync">Runs before each test with exclusive access, and returns the hint or null. It must be quick.</param>
+    public KitBuilder<TServer> WithStateHint(Func<TServer, CancellationToken, Task<string?>> findAsync)
+    {
+        ArgumentNullException.ThrowIfNull(findAsync);
+        _services.AddSingleton(provider => new KitStateHints(
+            token => Task.WhenAll(provider.GetRequiredService<KitServers<TServer>>().All.Select(server => findAsync(server, token)))));
+        return this;
+    }
+
+    /// <summary>
+    /// Leads the addresses of the instances with <see cref="InstanceSpec.AllowsClientLink"/> through observed links, if a test class of
+    /// the fixture asks for a type in its constructor.
+    /// </summary>
+    /// <typeparam name="TFailurePoints">The type with which tests set the kit's failure points.</typeparam>
+    public KitBuilder<TServer> WithClientLinksFor<TFailurePoints>()
+    {
+        _services.AddSingleton(new KitFailurePoints(typeof(TFailurePoints)));
+        return this;
+    }
+
     /// <summary>Lets waits for an idle system see what the clients of each server do.</summary>
     /// <param name="getInstance">Returns the instance that must run for that.</param>
     /// <param name="create">Creates the probe for one wait, without connecting yet.</param>
@@ -220,3 +241,6 @@ public sealed class KitBuilder<TServer>
         return this;
     }
 }
+
+/// <summary>Names the constructor parameter with which a test class says that it sets failure points.</summary>
+internal sealed record KitFailurePoints(Type Type);

@@ -67,6 +67,17 @@ public static class KitServerExtensions
         return instance.Parts.Host.RequestPoints.All.Any(point => point.IsOn && point.Scope.Servers.Contains(instance.Parts.FailurePoints));
     }
 
+    /// <summary>Returns where the kit's clients must send a test's requests while a failure point is set; otherwise null.</summary>
+    public static Uri? FindFailurePointLink(this Instance instance)
+    {
+        if (!instance.HasRequestFailurePoints() || instance.Parts.FailurePoints.FindLinksOfTests() is not [var link, ..])
+        {
+            return null;
+        }
+
+        return new UriBuilder(instance.ClientEndpoint!) { Port = link.Port }.Uri;
+    }
+
     /// <summary>Whether tests use the topology in parallel, each only with something of its own.</summary>
     /// <remarks>False while the resources of a test on shared data are created, because it gets those that it would get alone.</remarks>
     public static bool IsShared(this Topology topology)

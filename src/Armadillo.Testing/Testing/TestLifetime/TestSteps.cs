@@ -30,6 +30,7 @@ internal static class TestSteps
         new CrashFailure(lease),
         new FaultResults(lease),
         lease.ChangedRows.CompareServers,
+        new StateHints(lease),
         new Leftovers(lease),
         new LeaderState(lease),
         new BaselineReset(lease),

@@ -6,7 +6,7 @@ using Armadillo.ArangodEmulator.Agency.Store;
 
 namespace Armadillo.ArangodEmulator.Agency.Raft;
 
-/// <summary>One entry of the replicated log. The request stays as the bytes that came in; it is parsed at most once.</summary>
+/// <summary>One entry of the replicated log. The request stays as the bytes that came in.</summary>
 internal sealed class LogEntry(long index, long term, string clientId, long epochMillis, byte[] request)
 {
     private Clause[]? _operations;
@@ -23,12 +23,7 @@ internal sealed class LogEntry(long index, long term, string clientId, long epoc
 
     public ImmutableArray<Clause> Operations
     {
-        get
-        {
-            _operations ??= Parse(Request);
-            return ImmutableCollectionsMarshal.AsImmutableArray(_operations);
-        }
-
+        get => ImmutableCollectionsMarshal.AsImmutableArray(_operations ?? Parse(Request));
         init => _operations = [.. value];
     }
 
@@ -39,6 +34,9 @@ internal sealed class LogEntry(long index, long term, string clientId, long epoc
         element.TryGetProperty("clientId", out var client) ? client.GetString()! : "",
         element.TryGetProperty("epoch_millis", out var millis) ? millis.GetInt64() : 0,
         JsonMarshal.GetRawUtf8Value(element.GetProperty("query")).ToArray());
+
+    /// <summary>Drops the parsed form, which takes about ten times the memory of the request. The log keeps 50,000 entries.</summary>
+    public void ForgetOperations() => _operations = null;
 
     public JsonObject ToJson() => new()
     {

@@ -165,6 +165,7 @@ internal sealed class RaftState
         {
             // An operation that no leader accepts today can only come from a log of an old version.
             Committed = Operations.Apply(Committed, Log[i].Operations, oldLog: true) ?? Committed;
+            Log[i].ForgetOperations();
             CommitIndex = i;
         }
 

@@ -63,7 +63,8 @@ internal sealed class ArrivedRequests
             _hasSql |= statement.IsSql;
             if (statement.Operation != StatementOperation.Session && selected.BinarySearch(index) < 0)
             {
-                Count(_requests, Describe(request, index));
+                var remark = request.UnreadBodyReason is { } reason ? $": its body was not read, because {reason}" : "";
+                Count(_requests, Describe(request, index) + remark);
             }
         }
     }
@@ -82,11 +83,12 @@ internal sealed class ArrivedRequests
 
     /// <param name="selection">The selection of the point.</param>
     /// <param name="hasSelected">Whether it has selected any statement.</param>
-    public string Explain(Requests selection, bool hasSelected)
+    /// <param name="adviceOnBypass">Says which clients do not pass the link; empty when all do.</param>
+    public string Explain(Requests selection, bool hasSelected, string adviceOnBypass)
     {
         lock (_lock)
         {
-            var text = new StringBuilder().AppendJoin(' ', _unreadable);
+            var text = new StringBuilder().AppendJoin(' ', _unreadable.Prepend(adviceOnBypass));
             if (RestartedServer is { } server)
             {
                 text.Append(CultureInfo.InvariantCulture, $" A restart of {server} has ended the point; AcrossRestarts() prevents that.");

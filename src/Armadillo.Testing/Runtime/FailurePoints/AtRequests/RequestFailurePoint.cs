@@ -211,8 +211,11 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         return TurnOffAsync(static exchange => exchange.EndPause());
     }
 
-    internal override string ExplainMiss() =>
-        HideSecrets($"{Counter.DescribeDeclined()} {Arrivals.Explain(requests, hasSelected: Counter.Passes > 0)}".Trim());
+    internal override string ExplainMiss()
+    {
+        var arrivals = Arrivals.Explain(requests, hasSelected: Counter.Passes > 0, scope.Servers[0].AdviceOnBypass);
+        return HideSecrets($"{Counter.DescribeDeclined()} {arrivals}".Trim());
+    }
 
     private protected override async Task WaitCoreAsync(int count, CancellationToken cancellationToken)
     {

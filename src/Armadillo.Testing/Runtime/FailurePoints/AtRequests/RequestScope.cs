@@ -96,6 +96,9 @@ internal interface IRequestTarget : IFailurePointTarget
     /// <summary>Whether a kit or its spec says what its first port speaks.</summary>
     bool HasProtocol { get; }
 
+    /// <summary>What to do when its connection string does not lead through its link; otherwise empty.</summary>
+    string AdviceOnBypass { get; }
+
     /// <summary>Returns a link to its first port.</summary>
     /// <exception cref="InvalidOperationException">It has none whose connections are observed.</exception>
     LinkTarget GetLink();

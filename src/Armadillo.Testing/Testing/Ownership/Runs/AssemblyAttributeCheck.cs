@@ -100,7 +100,7 @@ internal static class AssemblyAttributeCheck
     }
 
     /// <summary>Returns the types that can be loaded. Others have missing references.</summary>
-    private static IEnumerable<Type> GetLoadableTypes(Assembly assembly)
+    public static IEnumerable<Type> GetLoadableTypes(Assembly assembly)
     {
         try
         {

@@ -87,6 +87,9 @@ public sealed class AssemblyRun : IAsyncDisposable
     /// </summary>
     public string? ReasonToIgnoreFailures => SuiteSweep is null ? null : "It has failed, which does not count while the suite is swept.";
 
+    /// <summary>The assembly whose attributes and test classes apply to the fixtures. Default: that of each fixture.</summary>
+    public Assembly? TestAssembly { get; init; }
+
     internal Action<string> WriteProgress { get; }
 
     /// <summary>Null unless the setting <see cref="ArmadilloOptions.Sweep"/> asks for it.</summary>

@@ -57,7 +57,9 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
         if (belongsToTest && run is null)
         {
             throw new TestServiceException(
-                $"{testClass.Name} asks for {type.Name} in its constructor, which belongs to one test, but its instance serves several. Let the framework create an instance for each test.");
+                $"{testClass.Name} asks for {type.Name} in its constructor, which belongs to one test, but its instance serves several. "
+                + "Let the framework create an instance for each test. With NUnit, put [FixtureLifeCycle(LifeCycle.InstancePerTestCase)] "
+                + "on the class or the assembly.");
         }
 
         if (belongsToTest)

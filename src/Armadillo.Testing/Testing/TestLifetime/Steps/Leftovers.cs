@@ -35,7 +35,13 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
                 await ReportAsync(leftovers, end, cancellationToken).ConfigureAwait(false);
             }
         }).ConfigureAwait(false);
+        lease.Topology.Parts.Use.CreatedItems.Clear();
     }
+
+    /// <summary>With several servers of a kit, an item begins with the name of its server.</summary>
+    private bool BelongsToTest(Leftover leftover) => lease.Topology.Parts.Use.CreatedItems
+        .Where(created => created.Kind == leftover.Check.Kind)
+        .Any(created => leftover.Item == created.Item || leftover.Item.EndsWith($": {created.Item}", StringComparison.Ordinal));
 
     private async Task<List<Leftover>> FindAsync(CancellationToken cancellationToken)
     {
@@ -68,6 +74,15 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         {
             lease.TestBed.MarkUnusable(
                 $"{lease.Run.Test.DisplayName} left items that could not be removed: {string.Join("; ", notRemoved)}");
+        }
+
+        if (notRemoved.Count == 0 && lease.TestBed.Options.ChosenLeftovers is null)
+        {
+            leftovers = [.. leftovers.Where(leftover => !BelongsToTest(leftover))];
+            if (leftovers.Count == 0)
+            {
+                return;
+            }
         }
 
         var advice = leftovers.Select(leftover => leftover.Check.Advice).OfType<string>().Distinct();

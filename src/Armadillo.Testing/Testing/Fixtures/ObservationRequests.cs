@@ -1,0 +1,60 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Ownership;
+
+namespace Armadillo.Testing.Fixtures;
+
+/// <summary>
+/// Reads from attributes and constructors whether the connections of a fixture must be observed. Its servers start before their first
+/// test, so every class that declares the type of the fixture counts, and so does one that declares no fixture.
+/// </summary>
+internal sealed class ObservationRequests(Type fixtureType, AssemblyRun? run)
+{
+    private static readonly ConditionalWeakTable<Assembly, Type[]> _classes = [];
+
+    private readonly List<Assembly> _assemblies =
+        run is null ? [.. AssemblyAttributeCheck.FindTestAssemblies()] : [run.TestAssembly ?? fixtureType.Assembly];
+
+    /// <summary>Whether the fixture, one of its test classes or their assembly has the attribute.</summary>
+    public bool HasAttribute => IsMarked(fixtureType) || _assemblies.Exists(IsMarked) || Any(type => IsMarked(type) && MayUseFixture(type));
+
+    /// <summary>Returns whether a constructor has a parameter.</summary>
+    /// <param name="parameterType">The type of the parameter.</param>
+    /// <param name="includesOtherFixtures">Whether the classes of other fixtures count too.</param>
+    public bool AsksFor(Type parameterType, bool includesOtherFixtures) =>
+        Any(type => ListParameterTypes(type).Contains(parameterType) && (includesOtherFixtures || MayUseFixture(type)));
+
+    private static bool IsMarked(ICustomAttributeProvider place) => place.IsDefined(typeof(ObserveConnectionsAttribute), inherit: true);
+
+    private static IEnumerable<Type> ListParameterTypes(Type type) =>
+        TestClasses.GetConstructorParameters(type).Select(parameter => parameter.ParameterType);
+
+    private static Type[] ListClasses(Assembly assembly) =>
+    [
+        .. AssemblyAttributeCheck.GetLoadableTypes(assembly)
+            .Where(type => type is { IsClass: true, IsAbstract: false, IsNestedPrivate: false } && !TestClasses.IsFixture(type)),
+    ];
+
+    private bool Any(Func<Type, bool> matches) => _assemblies.SelectMany(assembly => _classes.GetValue(assembly, ListClasses)).Any(type =>
+    {
+        try
+        {
+            return matches(type);
+        }
+        catch (Exception e) when (e is TypeLoadException or IOException or BadImageFormatException)
+        {
+            // A class with a missing reference has no tests that could run.
+            return false;
+        }
+    });
+
+    private bool MayUseFixture(Type testClass)
+    {
+        var declared = ListParameterTypes(testClass).Concat(TestClasses.GetDeclaredFixtures(testClass))
+            .Where(type => type.IsAssignableTo(typeof(ITopologyFixture)) && !type.ContainsGenericParameters).ToList();
+        return declared.Count == 0
+            || declared.Exists(type => type.IsAbstract ? type.IsAssignableFrom(fixtureType) : type == fixtureType)
+            || AssemblyWideFixtures.ListTypes(testClass.Assembly).Contains(fixtureType);
+    }
+}

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Armadillo.Testing.AspNetCore.Configuration;
 using Armadillo.Testing.AspNetCore.Hosting;
 using Armadillo.Testing.Fixtures;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -190,14 +189,5 @@ public abstract class WebFixture<TProgram> : WebFixtureBase<TProgram>
                 throw;
             }
         }
-    }
-
-    private sealed class RequestFilter(WrappedFixture servers) : IStartupFilter
-    {
-        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
-        {
-            application.Use(handleAsync => context => servers.RunRequestAsync(() => handleAsync(context)));
-            next(application);
-        };
     }
 }

@@ -51,29 +51,6 @@ public sealed class IsolatedResourceTests(Notebook notebook, TestDatabase databa
     }
 }
 
-public sealed class FirstUseInSetUpTests(FirstUseInSetUpTests.Holder holder) : IClassFixture<FirstUseInSetUpTests.Holder>
-{
-    [Theory]
-    [InlineData("one")]
-    [InlineData("two")]
-    public async Task A_test_that_has_only_the_client_begins_with_the_startup(string text)
-    {
-        Assert.Equal("seed startup", await holder.Client.GetStringAsync("/notes"));
-        await holder.Client.PostAsync($"/notes/{text}", null);
-    }
-
-    public sealed class Holder : IDisposable
-    {
-        private readonly Notebook _notebook = new();
-
-        public Holder() => Client = _notebook.CreateClient();
-
-        public HttpClient Client { get; }
-
-        public void Dispose() => _notebook.Dispose();
-    }
-}
-
 public sealed class SharedDataTests(SharedDataTests.Shared notebook) : IClassFixture<SharedDataTests.Shared>
 {
     [Theory]

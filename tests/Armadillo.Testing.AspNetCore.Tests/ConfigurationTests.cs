@@ -77,6 +77,7 @@ public sealed class ConfigurationTests(Notebook notebook)
             Configure = (_, builder) => builder.UseEnvironment("Reports"),
         };
         own.Keep("reports");
+        await own.StartAsync();
 
         Assert.Equal(own.Topology["Db"].Access["url"] + "/{id:int} {Db:url} {Time:HH}", Read(own.Services, "Text"));
         Assert.Equal("secret of reports", Read(own.Services, "ConnectionStrings:Reports"));
@@ -89,7 +90,9 @@ public sealed class ConfigurationTests(Notebook notebook)
     {
         await using var own = new Notebook { Settings = { ["Db"] = placeholder } };
 
-        Assert.Contains(problem, Assert.Throws<InvalidOperationException>(own.CreateClient).Message, StringComparison.Ordinal);
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => own.StartAsync());
+
+        Assert.Contains(problem, failure.Message, StringComparison.Ordinal);
     }
 
     private static string? Read(IServiceProvider services, string key) => services.GetRequiredService<IConfiguration>()[key];

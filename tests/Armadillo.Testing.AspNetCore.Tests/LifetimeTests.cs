@@ -13,25 +13,6 @@ namespace Armadillo.Testing.AspNetCore.Tests;
 public sealed class LifetimeTests
 {
     [Fact]
-    public async Task Simultaneous_first_uses_start_each_application_once()
-    {
-        await using var notebook = new Notebook();
-        WebApplicationFactory<Notes> factory = notebook;
-        var derived = factory.WithWebHostBuilder(builder => builder.UseSetting("Migrates", "false"));
-        Func<object>[] uses =
-        [
-            factory.CreateClient, () => factory.Server, () => factory.Services, () => notebook.GetServer<ArangoServer>(),
-            derived.CreateClient, () => derived.Server,
-        ];
-
-        await Task.WhenAll(uses.Select(Task.Run));
-
-        Assert.Equal(2, notebook.HostCount);
-        Assert.NotSame(factory.Server, derived.Server);
-        Assert.Equal("seed startup", await notebook.ListAsync());
-    }
-
-    [Fact]
     public async Task A_request_of_the_seed_can_ask_for_a_server_even_under_Kestrel()
     {
         await using var notebook = new Notebook
@@ -66,6 +47,7 @@ public sealed class LifetimeTests
     public async Task All_applications_stop_before_the_servers(bool isAsynchronous)
     {
         var notebook = new Notebook();
+        await notebook.StartAsync();
         var derived = notebook.WithWebHostBuilder(_ => { });
         var states = new ConcurrentQueue<InstanceState>();
         foreach (var factory in new[] { derived, derived.WithWebHostBuilder(_ => { }), notebook })

@@ -75,7 +75,7 @@ public sealed partial class ArchitectureTests
     [InlineData(": EventListener", "HttpClientCalls TracedRequests")]
     [InlineData("FirstChanceException +=", "CopyExceptions DriverCommands")]
     [InlineData("AssemblyLoad +=", "NpgsqlVersions")]
-    [InlineData(": IStartupFilter", "CaptureFilter")]
+    [InlineData(": IStartupFilter", "CaptureFilter RequestFilter")]
     [InlineData(": ILoggerProvider", "TestOutputLogging")]
     public void Only_the_listed_files_hook_into_the_calls_of_the_user(string hook, string files) => Assert.Equal(
         files.Split(' '),

@@ -10,6 +10,7 @@ internal sealed class SetUpRequests(SetUp setUp, OnceOnlyWork work) : ITracedReq
 {
     /// <summary>Limits what a large seed pays for a guard. The start of guarded work is still noted afterwards.</summary>
     private const int MaxCountsOutsideOfWork = 100;
+    private const int RequestsWorthAHint = 1000;
 
     private int _countsOutsideOfWork;
     private int _runningCount;
@@ -56,9 +57,15 @@ internal sealed class SetUpRequests(SetUp setUp, OnceOnlyWork work) : ITracedReq
         if (work.IsListening)
         {
             work.Guards.NoteCaller();
-            var callers = CallStack.ReadCallers();
-            await SaveCompletedAsync(canWait: true).ConfigureAwait(false);
-            await CountWritesAsync(Locate(new Lazy<List<RunningMethod>>(callers))).ConfigureAwait(false);
+            var callers = new Lazy<List<RunningMethod>>(CallStack.ReadCallers);
+            if (work.HasCompleted)
+            {
+                // The stack is gone after the await.
+                _ = callers.Value;
+                await SaveCompletedAsync(canWait: true).ConfigureAwait(false);
+            }
+
+            await CountWritesAsync(Locate(callers)).ConfigureAwait(false);
         }
     });
 
@@ -70,10 +77,21 @@ internal sealed class SetUpRequests(SetUp setUp, OnceOnlyWork work) : ITracedReq
     private Sighting Locate(Lazy<List<RunningMethod>> callers) =>
         work.Starts.Locate(callers, mayRunBesideSetUp: ApplicationThreads.Current is not null);
 
+    private bool TryCountOutsideOf(OnceGuard guard)
+    {
+        var count = Interlocked.Increment(ref _countsOutsideOfWork);
+        if (count == RequestsWorthAHint)
+        {
+            setUp.Run.WarnOnce($"hint: the library checks each request of a large set-up for work that {guard.Name} guards, which takes "
+                + "time. To save it, set Tests:ClassSetUps=PerClass or Tests:Inference=Off, and share data with OnceAsync.");
+        }
+
+        return count <= MaxCountsOutsideOfWork;
+    }
+
     private Task CountWritesAsync(Sighting sighting)
     {
-        var isNeeded = sighting.Starting.Count > 0
-            || (sighting.Uninvolved.Count > 0 && Interlocked.Increment(ref _countsOutsideOfWork) <= MaxCountsOutsideOfWork);
+        var isNeeded = sighting.Starting.Count > 0 || (sighting.Uninvolved is [var guard, ..] && TryCountOutsideOf(guard));
         return isNeeded ? SetUpScope.RunOutsideAsync(() => work.CountWritesBeforeAsync(sighting)) : Task.CompletedTask;
     }
 }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.TestBeds;
-using Armadillo.Testing.TestLifetime;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 

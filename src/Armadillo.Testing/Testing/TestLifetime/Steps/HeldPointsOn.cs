@@ -1,5 +1,3 @@
-using Armadillo.Testing.TestLifetime;
-
 namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Turns on the failure points of the test's fixture and set-ups, when everything else is ready for the test.</summary>

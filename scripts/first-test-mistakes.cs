@@ -18,7 +18,6 @@ public sealed class OwnTests(OwnServer own, ICrashReports crashes)
     {
         await own.Server.CreateCollectionAsync("orders");
         await own.Server.InsertAsync("orders", new JsonObject { ["item"] = "tea" });
-        await own.Server.SendAsync(HttpMethod.Delete, "/_api/collection/orders");
     }
 
     [Fact]
@@ -106,7 +105,12 @@ public sealed class HealthyTests(Healthy server)
         await server.Server.SendAsync(HttpMethod.Post, "/_api/database", new JsonObject { ["name"] = "forgotten" });
 }
 
-public sealed class Crashing : SingleServerFixture;
+// The template starts fresh servers after a crash.
+public sealed class Crashing : SingleServerFixture
+{
+    protected override void ConfigureServices(IServiceCollection services) =>
+        services.Configure<TestOptions>(options => options.AfterCrash = CrashBehavior.FailFast);
+}
 
 // Says: crashed: killed by SIGABRT
 // Says: ARMADILLO_TESTS__AFTER_CRASH=FreshTopology

@@ -91,7 +91,7 @@ create_project() {
             dotnet add reference ../armadillo/src/Armadillo.Testing.Xunit ../armadillo/src/Armadillo.Testing.ArangoDb >/dev/null
             sed -i 's|</Project>|  <Import Project="../armadillo/emulator/InRepository.targets" />\n</Project>|' ./*.csproj
             echo "[assembly: Armadillo.Testing.ArmadilloTestFramework]" > Assembly.cs
-            first_test ": ClusterFixture;" > UnitTest1.cs ;;
+            first_test "IClassFixture<ClusterFixture>" > UnitTest1.cs ;;
         *) echo "Unknown framework '$1'. Use xunit, xunit3, xunit4, nunit, mstest, tunit, servers, postgres, efcore8 or submodule." >&2; exit 64 ;;
     esac
 }
@@ -113,7 +113,7 @@ for framework in "$@"; do
             fi
             grep -m1 ARMADILLO_ARANGOD without.log || { cat without.log; echo "The failure does not say how to choose a server." >&2; exit 1; } ;;
     esac
-    # Through a pipe: the test program and its runner both write, and would overwrite each other in a file.
+    # Through a pipe: the test program and its runner both write, and on some systems would overwrite each other in a file.
     if [ "$framework" = submodule ]; then export ARMADILLO_ARANGOD=emulator; fi
     run_tests "$framework" 2>&1 | cat > with.log || { cat with.log; exit 1; }
     unset ARMADILLO_ARANGOD

@@ -1,5 +1,3 @@
-using Armadillo.Testing;
-
 #if (isXunit)
 [assembly: ArmadilloTestFramework]
 #else

@@ -1,36 +1,22 @@
-using System.Text.Json.Nodes;
-using Armadillo.Testing;
+#if (server == "arangodb" && server == "postgres")
 using Armadillo.Testing.ArangoDb;
-using Armadillo.Testing.RequestFailures;
-#if (isXunit)
-using Xunit;
-#endif
-#if (framework == "nunit")
-using NUnit.Framework;
-#endif
-#if (framework == "mstest")
-using Microsoft.VisualStudio.TestTools.UnitTesting;
-#endif
 
+#endif
 namespace ServerTests1;
 
-// The attribute lets failure points select the requests to the servers.
-[ObserveConnections]
-public sealed class ObservedCluster : ClusterFixture;
-
 #if (isXunit)
-public sealed class FailurePointTests(ObservedCluster cluster, IFailurePoints failurePoints) : IClassFixture<ObservedCluster>
+public sealed class FailurePointTests(ClusterFixture cluster, IFailurePoints failurePoints) : IClassFixture<ClusterFixture>
 #endif
 #if (framework == "nunit")
 [TopologyTests]
-public sealed class FailurePointTests(ObservedCluster cluster, IFailurePoints failurePoints)
+public sealed class FailurePointTests(ClusterFixture cluster, IFailurePoints failurePoints)
 #endif
 #if (framework == "tunit")
-public sealed class FailurePointTests(ObservedCluster cluster, IFailurePoints failurePoints)
+public sealed class FailurePointTests(ClusterFixture cluster, IFailurePoints failurePoints)
 #endif
 #if (framework == "mstest")
 [TopologyTests]
-public sealed partial class FailurePointTests(ObservedCluster cluster, IFailurePoints failurePoints)
+public sealed partial class FailurePointTests(ClusterFixture cluster, IFailurePoints failurePoints)
 #endif
 {
 #if (isXunit)

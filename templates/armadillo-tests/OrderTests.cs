@@ -1,15 +1,7 @@
-using Armadillo.Testing;
+#if (server == "arangodb" && server == "postgres")
 using Armadillo.Testing.Postgres;
-#if (isXunit)
-using Xunit;
-#endif
-#if (framework == "nunit")
-using NUnit.Framework;
-#endif
-#if (framework == "mstest")
-using Microsoft.VisualStudio.TestTools.UnitTesting;
-#endif
 
+#endif
 namespace ServerTests1;
 
 public sealed class Shop() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE orders (product text)"));

@@ -1,14 +1,3 @@
-using Armadillo.Testing;
-#if (isXunit)
-using Xunit;
-#endif
-#if (framework == "nunit")
-using NUnit.Framework;
-#endif
-#if (framework == "mstest")
-using Microsoft.VisualStudio.TestTools.UnitTesting;
-#endif
-
 namespace ServerTests1;
 
 /// <summary>Any program and its arguments; {port} and {data} are filled in.</summary>

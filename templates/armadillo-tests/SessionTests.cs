@@ -1,15 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.Redis;
-#if (isXunit)
-using Xunit;
-#endif
-#if (framework == "nunit")
-using NUnit.Framework;
-#endif
-#if (framework == "mstest")
-using Microsoft.VisualStudio.TestTools.UnitTesting;
-#endif
-
 namespace ServerTests1;
 
 public sealed class Cache : TopologyFixture<RedisSpec>;

@@ -94,6 +94,19 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
         AssertPassed(4, await RunTestsAsync($"Readme_{framework}", filter.Split(' ')));
 
     [Fact]
+    public async Task A_run_that_is_redirected_to_a_file_keeps_the_lines_of_the_library()
+    {
+        // Other users may not be permitted to share the runner's position in the file.
+        var redirection = Environment.IsPrivilegedProcess ? ">" : ">>";
+
+        var output = await projects["Readme_xunit"].CheckAsync(
+            "sh", "-c", $"dotnet test --no-build --filter CrashReportTests {redirection} run.log 2>&1; cat run.log");
+
+        Assert.Matches(@"(?m)^\[.+\] the arangod emulator.* was ready after", output);
+        AssertPassed(1, output);
+    }
+
+    [Fact]
     public async Task The_newest_NUnit_has_every_member_that_its_adapter_uses() =>
         AssertPassed(1, await RunTestsAsync("Readme_nunit", "--filter", "BindingTests"));
 

@@ -6,6 +6,8 @@ namespace Armadillo.Testing.Packages.Tests;
 /// <summary>Pastes the README's three fixtures and its PostgreSQL example into a project.</summary>
 internal static partial class ReadmeExamples
 {
+    private const string DatabaseAlias = "using TestDatabase = Armadillo.Testing.Postgres.TestDatabase;";
+
     public static async Task PasteAsync(string directory, bool isNUnit)
     {
         var readme = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "README.md"));
@@ -13,8 +15,7 @@ internal static partial class ReadmeExamples
         var postgres = blocks.First(block => block.Contains(": PostgresFixture(", StringComparison.Ordinal));
 
         await WriteAsync("FirstTests.cs", blocks[0]);
-        await WriteAsync(
-            "OrderTests.cs", $"using Armadillo.Testing; using Armadillo.Testing.Postgres; using ExampleShop; using Xunit;{postgres}");
+        await WriteAsync("OrderTests.cs", $"using Armadillo.Testing.Postgres; using ExampleShop; using Xunit; {DatabaseAlias}{postgres}");
 
         // The example assumes these files.
         Copy("tests/apps/Armadillo.Testing.ExampleShop/Orders.cs");
@@ -26,8 +27,8 @@ internal static partial class ReadmeExamples
     }
 
     /// <summary>Moves each fixture into the constructor, as the README says. The assertions stay those of <c>xunit.assert</c>.</summary>
-    public static string ToNUnit(string code) =>
-        TestClass().Replace(code, ToNUnitClass).Replace("[Fact]", "[NUnit.Framework.Test]", StringComparison.Ordinal);
+    public static string ToNUnit(string code) => "using Assert = Xunit.Assert;\n"
+        + TestClass().Replace(code, ToNUnitClass).Replace("[Fact]", "[NUnit.Framework.Test]", StringComparison.Ordinal);
 
     private static string ToNUnitClass(Match testClass)
     {

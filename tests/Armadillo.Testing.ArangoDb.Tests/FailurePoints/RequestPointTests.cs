@@ -45,6 +45,34 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
         Assert.Equal(real.Outline, (await SendAsync(Begin)).Outline);
     });
 
+    [Fact]
+    public Task Neither_a_removal_nor_a_job_violates_a_constraint() => servers.Tests.RunAsync(async () =>
+    {
+        await Database.FailurePoints.SetAsync(Requests.Writing(), ArangoErrors.UniqueConstraint().Once());
+        using var job = new StringContent("{}") { Headers = { { "x-arango-async", "true" } } };
+
+        Assert.Equal(HttpStatusCode.Accepted, (await SendAsync("DELETE _api/document/orders/1")).Status);
+        Assert.Equal(HttpStatusCode.Accepted, (await Database.HttpClient.PostAsync("_api/document/missing", job)).StatusCode);
+        Assert.Equal(HttpStatusCode.Conflict, (await SendAsync("POST _api/document/orders {}")).Status);
+    });
+
+    [Fact]
+    public async Task A_missed_point_names_the_bodies_that_it_could_not_read()
+    {
+        var (_, problems) = await servers.Tests.TryRunAsync(
+            async () =>
+            {
+                await Database.FailurePoints.SetAsync(Requests.Reading("orders"), ArangoErrors.Unavailable);
+                await Database.QueryAsync("FOR o IN orders FILTER o.n == @n RETURN o", new() { ["n"] = new string('n', 600_000) });
+                using var query = new ByteArrayContent(Migrations.DataFolder.Compress("""{"query":"FOR o IN orders RETURN o"}"""));
+                query.Headers.ContentEncoding.Add("gzip");
+                await Database.HttpClient.PostAsync("_api/cursor", query);
+            },
+            [servers.Tests.Fixture]);
+
+        Assert.Matches("(?s)because it is too large.*because it is compressed", Assert.Single(problems).Message);
+    }
+
     [ConformanceFact]
     public Task The_errors_have_the_numbers_and_the_fields_of_the_recordings() => servers.Tests.RunAsync(async () =>
     {
@@ -165,9 +193,8 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
 
             Assert.Equal(real, await WriteAsync(leader, """[[{"/locks/a":1},{"/locks/a":{"oldEmpty":true}}]]"""));
             Assert.Equal(HttpStatusCode.ServiceUnavailable, (await WriteAsync(leader, """[[{"/locks/a":1}]]""")).Status);
-            await agents.Agency.WriteAsync([((AgencyPath)"locks/a").Set(1)]);
+            await agents.WaitUntilIdleAsync();
             Assert.Equal(1, await any.CountHitsAsync());
-            await agents.Agency.WriteAsync([((AgencyPath)"locks").Delete()]);
         });
 
         static async Task<(HttpStatusCode Status, string Body)> WriteAsync(HttpClient client, string body)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Migrations;
 
@@ -9,6 +10,21 @@ public sealed class DumpTests(MigrationServer server) : IClassFixture<MigrationS
     internal const string Hash = "0123456789abcdef0123456789abcdef";
 
     internal const string Description = """{"database":"shop","lastTickAtDumpStart":"7","properties":{"id":"1","name":"shop"}}""";
+
+    [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
+    public async Task Missing_graphs_and_indexes_that_depend_on_the_version_are_named()
+    {
+        using var dump = new DataFolder
+        {
+            ["dump.json"] = Description,
+            ["knows.structure.json"] = """{"parameters":{"name":"knows","type":3},"indexes":[{"type":"vector","fields":["v"]}]}""",
+        };
+
+        var migrated = await server.MigrateAsync(dump.Migration);
+
+        Assert.Matches("--include-system-collections.*vector-index=true", string.Join(' ', migrated.Warnings));
+    }
 
     [Fact]
     public async Task A_compressed_dump_in_several_parts_keeps_keys_indexes_and_graphs()

@@ -6,10 +6,7 @@ using Armadillo.Testing.RequestFailures;
 namespace Examples.Readme.ThreeFixtures;
 
 #region README.md
-[ObserveConnections]
-public sealed class Cluster : ClusterFixture;
-
-public sealed class ConflictTests(TestDatabase db, IFailurePoints failurePoints) : IClassFixture<Cluster>
+public sealed class ConflictTests(TestDatabase db, IFailurePoints failurePoints) : IClassFixture<ClusterFixture>
 {
     [Fact]
     public async Task An_insert_fails_once_with_a_write_conflict()

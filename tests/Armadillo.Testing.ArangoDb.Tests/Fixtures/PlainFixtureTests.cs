@@ -1,0 +1,216 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Tests.Migrations;
+using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.RequestFailures;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.ArangoDb.Tests.Fixtures;
+
+/// <summary>What a new user writes first, on fixtures without attributes.</summary>
+public sealed class PlainFixtureTests
+{
+    [Fact]
+    public async Task The_own_clients_hit_a_point_although_the_addresses_are_direct()
+    {
+        await using var tests = new TestSeries<OneServer>(() => new());
+
+        await tests.RunAsync(async () =>
+        {
+            var (server, database) = (tests.Fixture.Server, tests.Fixture.Database);
+            await database.FailurePoints.SetAsync(Requests.Any, ArangoErrors.Unavailable.Times(3));
+
+            await Assert.ThrowsAsync<ArangoRequestException>(() => database.QueryAsync("RETURN 1"));
+            await Assert.ThrowsAsync<ArangoRequestException>(() => server.QueryAsync("RETURN 1"));
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, (await server.HttpClient.GetAsync("/_api/collection")).StatusCode);
+            Assert.Equal(server.Endpoint, server.ClientEndpoint);
+        });
+    }
+
+    [Fact]
+    [Slow]
+    public async Task A_driver_hits_a_point_at_a_discovered_endpoint_if_a_class_asks_for_the_points()
+    {
+        await using var tests = new TestSeries<Cluster>(() => new());
+        var cluster = tests.Fixture;
+
+        await tests.RunAsync(async () =>
+        {
+            var advertised = (await cluster.Coordinators[0].GetAsync("/_api/cluster/endpoints"))["endpoints"]![0]!["endpoint"];
+            var address = new Uri($"{advertised}").Authority;
+            await cluster.FailurePoints.SetAsync(Requests.Any, ArangoErrors.Unavailable.Once());
+            using var driver = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, (await driver.GetAsync($"http://{address}/_api/collection")).StatusCode);
+            Assert.Contains(address, cluster.ConnectionString, StringComparison.Ordinal);
+            Assert.All(cluster.Servers, server => Assert.Equal(server.Endpoint, server.Instance.PeerEndpoint));
+        });
+    }
+
+    [Fact]
+    [Slow]
+    public async Task The_client_of_an_agency_hits_a_point_and_a_later_failure_names_its_write()
+    {
+        await using var tests = new TestSeries<AgencyFixture>(() => new() { InitialSpec = Lab.Agency });
+        AgencyPath owner = "locks/printer";
+
+        await tests.RunAsync(async () =>
+        {
+            await tests.Fixture.FailurePoints.SetAsync(Requests.Writing("locks/*"), ArangoErrors.WriteConflict.AfterSkipping(1).Once());
+
+            Assert.True(await tests.Fixture.Agency.WriteAsync([owner.Set("ann")], [owner.IsAbsent()]));
+            Assert.True(await tests.Fixture.Agency.WriteAsync([owner.Set("bob")]));
+            Assert.False(await tests.Fixture.Agency.WriteAsync([owner.Set("eve")], [owner.Is("bob")]));
+        });
+
+        Assert.Matches("earlier tests have written to locks/printer.*ResetData", await tests.RunFailingAsync(FailAsync));
+    }
+
+    [Fact]
+    public async Task A_failed_test_is_told_only_of_writes_that_have_stayed()
+    {
+        await using var tests = new TestSeries<Seeded>(() => new());
+        await tests.RunAsync(() => tests.Fixture.Server.CreateCollectionAsync("removed"));
+
+        var first = await tests.RunFailingAsync(async () =>
+        {
+            await tests.Fixture.Server.InsertAsync("orders", new JsonObject());
+            await FailAsync();
+        });
+
+        Assert.DoesNotContain("earlier tests", first, StringComparison.Ordinal);
+        Assert.Matches("earlier tests have written to _system.orders.*ResetData", await tests.RunFailingAsync(FailAsync));
+    }
+
+    [Theory]
+    [InlineData("Tests:LogSlices", "Never", 1)]
+    [InlineData("Tests:Leftovers", "Fail", 5)]
+    public async Task What_the_methods_create_is_removed_and_is_a_leftover_only_with_the_setting(string key, string value, int count)
+    {
+        const string Graph = """{"name":"social","edgeDefinitions":[{"collection":"knows","from":["people"],"to":["people"]}]}""";
+        await using var tests = new TestSeries<OneServer>(() => new() { Settings = { [key] = value } });
+        var single = tests.Fixture;
+
+        var (_, problems) = await tests.TryRunAsync(
+            async () =>
+            {
+                await single.Server.CreateCollectionAsync("orders");
+                await single.Database.CreateGraphAsync(JsonNode.Parse(Graph)!.AsObject());
+                await single.Database.SendAsync(HttpMethod.Post, "_api/collection", new JsonObject { ["name"] = "forgotten" });
+            },
+            [single]);
+
+        Assert.Equal(count, Assert.IsType<TestLeftoversException>(Assert.Single(problems)).Leftovers.Count);
+        await tests.RunAsync(async () => Assert.Empty(await single.Database.Requests.ListCollectionsAsync(CancellationToken.None)));
+    }
+
+    [Fact]
+    public async Task The_user_of_a_fresh_database_finds_it_in_the_list_and_cannot_read_shared_documents()
+    {
+        await using var tests = new TestSeries<Seeded>(() => new());
+
+        await tests.RunFailingAsync<TestDatabase>(async database =>
+        {
+            Assert.Contains(database.Name, await database.HttpClient.GetStringAsync("/_api/database"), StringComparison.Ordinal);
+            Assert.Equal(HttpStatusCode.Forbidden, (await database.HttpClient.GetAsync("/_api/document/orders/1")).StatusCode);
+        });
+    }
+
+    [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
+    public async Task A_release_build_can_be_crashed_and_the_wait_after_a_kill_names_the_call()
+    {
+        var spec = Lab.SingleServer with { Options = StartupOptions.None.With("emulator.failure-tests", "false") };
+        await using var lab = new Lab();
+        await using var single = await lab.Starter.StartAsync(spec);
+
+        Assert.Equal(ProcessSignal.Kill, (await single.FailurePoints.CrashAsync(single.Server)).Exit.Signal);
+
+        await single.Server.RestartAsync();
+        using var expected = single.Topology.CrashReports.Expect(single.Server);
+        await single.Server.KillAsync();
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => expected.WaitAsync());
+        Assert.Contains("SignalAsync(ProcessSignal.Kill)", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Slow]
+    public async Task Collections_that_take_no_keys_are_loaded_and_reset_in_place()
+    {
+        using var folder = new DataFolder
+        {
+            ["orders.structure.json"] = """{"numberOfShards":2,"shardKeys":["shop"]}""",
+            ["orders.json"] = """[{"_key":"a","shop":"north"},{"shop":"south"}]""",
+            ["events.structure.json"] = """{"keyOptions":{"allowUserKeys":false}}""",
+            ["events.json"] = """[{},{"_key":"a"}]""",
+        };
+        var spec = Lab.Cluster with { Agents = 1, FastFailover = false, Migrations = [folder.Migration] };
+        await using var tests = new TestSeries<ClusterFixture>(() => new() { InitialSpec = spec });
+        Topology? first = null;
+
+        await tests.RunAsync(RemoveAllAsync);
+        await tests.RunAsync(RemoveAllAsync);
+
+        async Task RemoveAllAsync()
+        {
+            Assert.Same(first ??= tests.Fixture.Topology, tests.Fixture.Topology);
+            foreach (var name in (string[])["orders", "events"])
+            {
+                var removed = await tests.Fixture.Database.QueryAsync($"FOR d IN {name} REMOVE d IN {name} RETURN OLD._key == 'a'");
+                Assert.Equal([false, true], removed.Select(hasKey => (bool)hasKey!).Order());
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("test class")]
+    [InlineData("property")]
+    [InlineData("setting")]
+    public async Task Connections_are_observed_on_request_of(string source)
+    {
+        await using var tests = new TestSeries<OneServer>(() => source switch
+        {
+            "test class" => new OfObservingClass(),
+            "property" => new() { ObserveConnections = true },
+            _ => new() { Settings = { ["Lifecycle:ObserveConnections"] = "true" } },
+        });
+
+        await tests.RunAsync(() => Assert.True(tests.Fixture.Topology.Plan.Spec is { ObservesConnections: true, AllowLinkFaults: true }));
+    }
+
+    [Fact]
+    public void A_response_may_be_deeper_than_its_deepest_document() =>
+        Assert.NotNull(new ArangoResponse(201, new string('[', 70) + new string(']', 70), null).Json);
+
+    private static Task FailAsync() => throw new InvalidOperationException("on purpose");
+
+    internal sealed record AsksForPoints(Cluster Cluster, IFailurePoints Points);
+
+    [ObserveConnections]
+    internal sealed record ObservingClass(OfObservingClass Fixture);
+
+    internal sealed class OfObservingClass : OneServer;
+
+    internal class OneServer : SingleServerFixture
+    {
+        public Dictionary<string, string?> Settings { get; } = [];
+
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer;
+
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.AddArmadilloConfiguration(new ConfigurationBuilder().AddInMemoryCollection(Settings).Build(), "the test");
+    }
+
+    internal sealed class Cluster : ClusterFixture
+    {
+        protected override ClusterSpec Configure(ClusterSpec spec) => Lab.Cluster with { Agents = 1, FastFailover = false };
+    }
+
+    private sealed class Seeded : OneServer
+    {
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            Server.CreateCollectionAsync("orders", cancellationToken: cancellationToken);
+    }
+}

@@ -103,7 +103,8 @@ internal sealed class AgencyWriter(AgencyRequests requests)
     {
         const string Request = "POST /_api/agency/inquire";
         var response = await requests.RetryAsync(
-            Request, token => requests.SendDirectlyAsync("inquire", new JsonArray(id), token), null, cancellationToken).ConfigureAwait(false);
+            Request, token => requests.SendDirectlyAsync("inquire", new JsonArray(id), token), null, cancellationToken)
+            .ConfigureAwait(false);
         return AgencyRequests.ParseResponse(Request, response, body => AgencyRequests.GetElement(body["results"], 0)!.GetValue<long>(), 404);
     }
 

@@ -1,8 +1,10 @@
 using System.Net;
+using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Tests.Migrations;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
 using Armadillo.Testing.RequestFailures;
+using Armadillo.Testing.Standby;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -181,12 +183,42 @@ public sealed class PlainFixtureTests
     }
 
     [Fact]
+    [Slow]
+    [Trait(Needs.Trait, Needs.Emulator)]
+    [SupportedOSPlatform("linux")]
+    public async Task Servers_with_a_link_for_clients_are_reused_by_the_next_run()
+    {
+        try
+        {
+            foreach (var isReused in (bool[])[false, true])
+            {
+                await using var tests = new TestSeries<WarmCluster>(() => new());
+                await tests.RunAsync(async () =>
+                {
+                    var coordinator = tests.Fixture.Coordinators[0];
+                    Assert.Equal(isReused, tests.Fixture.Topology.Plan.IsContinued);
+                    Assert.NotEqual(coordinator.Endpoint, coordinator.ClientEndpoint);
+                    Assert.Single(await coordinator.Database.QueryAsync("RETURN 1"));
+                });
+            }
+        }
+        finally
+        {
+            foreach (var entry in StandbyEntry.List().Where(entry => entry.Fixture == typeof(WarmCluster).FullName).ToList())
+            {
+                entry.End();
+                await entry.WaitUntilEndedAsync();
+            }
+        }
+    }
+
+    [Fact]
     public void A_response_may_be_deeper_than_its_deepest_document() =>
         Assert.NotNull(new ArangoResponse(201, new string('[', 70) + new string(']', 70), null).Json);
 
     private static Task FailAsync() => throw new InvalidOperationException("on purpose");
 
-    internal sealed record AsksForPoints(Cluster Cluster, IFailurePoints Points);
+    internal sealed record AsksForPoints(Cluster Cluster, WarmCluster Warm, IFailurePoints Points);
 
     [ObserveConnections]
     internal sealed record ObservingClass(OfObservingClass Fixture);
@@ -206,6 +238,14 @@ public sealed class PlainFixtureTests
     internal sealed class Cluster : ClusterFixture
     {
         protected override ClusterSpec Configure(ClusterSpec spec) => Lab.Cluster with { Agents = 1, FastFailover = false };
+    }
+
+    internal sealed class WarmCluster : ClusterFixture
+    {
+        protected override ClusterSpec Configure(ClusterSpec spec) => Lab.Cluster with { Agents = 1, DbServers = 1, FastFailover = false };
+
+        protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(
+            options => (options.KeepWarm, options.IsCi, options.ReservedMemoryPerInstance) = (TimeSpan.FromMinutes(2), false, 1));
     }
 
     private sealed class Seeded : OneServer

@@ -29,6 +29,11 @@ internal sealed class ClusterPlan(AgencyCache cache)
             .. node.Members.Where(static c => c.Value is ObjectValue)
                 .Select(c => new PlannedCollection(database, c.Key, CollectionGroup.Complete((ObjectValue)c.Value, c.Key, groups))),
         ];
+        if (known.Node is null)
+        {
+            ForgetDropped(tree);
+        }
+
         _read[database] = (node, groups, collections);
         return collections;
     }
@@ -56,5 +61,14 @@ internal sealed class ClusterPlan(AgencyCache cache)
     {
         var collection = In(database).FirstOrDefault(c => c.Id == collectionId);
         return collection?.Shards.FirstOrDefault(s => s.Name == shard) is { } found ? (collection, found) : null;
+    }
+
+    /// <summary>A suite with a database for each test never uses a name again.</summary>
+    private void ForgetDropped(ObjectValue tree)
+    {
+        foreach (var database in _read.Keys.Except(tree.NodeAt("Plan/Collections").Members.Keys))
+        {
+            _read.TryRemove(database, out _);
+        }
     }
 }

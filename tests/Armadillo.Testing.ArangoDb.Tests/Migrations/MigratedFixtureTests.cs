@@ -109,7 +109,9 @@ public sealed class MigratedFixtureTests
     {
         await using var tests = new TestSeries<Library>(() => new() { Settings = CreateSettings("ArangoDb:ResetData", "false") });
 
-        var (_, problems) = await tests.TryRunAsync(() => tests.Fixture.Server.CreateCollectionAsync("notes"), [tests.Fixture]);
+        var (_, problems) = await tests.TryRunAsync(
+            () => tests.Fixture.Server.SendAsync(HttpMethod.Post, "/_api/collection", new JsonObject { ["name"] = "notes" }),
+            [tests.Fixture]);
         var output = await tests.RunAsync(() => tests.Fixture.ResetAsync());
 
         Assert.Contains("set ResetData = true", Assert.Single(problems).Message, StringComparison.Ordinal);

@@ -51,7 +51,7 @@ public sealed class IsolatedResourceTests(Notebook notebook, TestDatabase databa
     }
 }
 
-public sealed class SharedDataTests(SharedDataTests.Shared notebook) : IClassFixture<SharedDataTests.Shared>
+public sealed class SharedDataTests(SharedDataTests.SharedNotebook notebook) : IClassFixture<SharedDataTests.SharedNotebook>
 {
     [Theory]
     [InlineData("one")]
@@ -63,7 +63,7 @@ public sealed class SharedDataTests(SharedDataTests.Shared notebook) : IClassFix
         notebook.LastNote = text;
     }
 
-    public sealed class Shared : Notebook
+    public sealed class SharedNotebook : Notebook
     {
         public override bool TestsShareData => true;
 

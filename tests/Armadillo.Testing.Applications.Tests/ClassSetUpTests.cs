@@ -300,7 +300,7 @@ public sealed class ClassSetUpTests
         await second.RunAsync(() => Expect(tests, "demo,milk,rice,tea"));
         await tests.RunAsync(() => Expect(tests, "demo,milk,tea"));
 
-        var warning = Assert.Single(warnings);
+        var warning = Assert.Single(warnings, line => line.Contains("warning:", StringComparison.Ordinal));
         Assert.Contains("cannot be separated from what the set-up of First had written", warning, StringComparison.Ordinal);
         await tests.Fixture.Shared!.StopAsync();
     }

@@ -20,9 +20,8 @@ internal static class LogRecords
 
     public static void WriteEntry(ArrayBufferWriter<byte> buffer, LogEntry entry)
     {
-        var request = entry.Request;
         var clientLength = Encoding.UTF8.GetByteCount(entry.ClientId);
-        var length = EntryHeaderLength + clientLength + request.Length;
+        var length = EntryHeaderLength + clientLength + entry.Request.Length;
         var payload = buffer.GetSpan(FrameLength + length).Slice(FrameLength, length);
         payload[0] = Entry;
         BinaryPrimitives.WriteInt64LittleEndian(payload[1..], entry.Index);
@@ -30,7 +29,7 @@ internal static class LogRecords
         BinaryPrimitives.WriteInt64LittleEndian(payload[17..], entry.EpochMillis);
         BinaryPrimitives.WriteInt32LittleEndian(payload[25..], clientLength);
         Encoding.UTF8.GetBytes(entry.ClientId, payload[EntryHeaderLength..]);
-        request.CopyTo(payload[(EntryHeaderLength + clientLength)..]);
+        entry.Request.CopyTo(payload[(EntryHeaderLength + clientLength)..]);
         Frame(buffer, length);
     }
 

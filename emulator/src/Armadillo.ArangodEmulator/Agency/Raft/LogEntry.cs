@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.IO.Compression;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -10,10 +9,7 @@ namespace Armadillo.ArangodEmulator.Agency.Raft;
 /// <summary>One entry of the replicated log. The request stays as the bytes that came in.</summary>
 internal sealed class LogEntry(long index, long term, string clientId, long epochMillis, byte[] request)
 {
-    private const int MinCompressedLength = 512;
-
     private Clause[]? _operations;
-    private volatile StoredRequest _request = new(request, OriginalLength: null);
 
     public long Index { get; } = index;
 
@@ -23,7 +19,7 @@ internal sealed class LogEntry(long index, long term, string clientId, long epoc
 
     public long EpochMillis { get; } = epochMillis;
 
-    public byte[] Request => _request.Read();
+    public byte[] Request { get; } = request;
 
     public ImmutableArray<Clause> Operations
     {
@@ -42,23 +38,6 @@ internal sealed class LogEntry(long index, long term, string clientId, long epoc
     /// <summary>Drops the parsed form, which takes several times the memory of the request. The log keeps 50,000 entries.</summary>
     public void ForgetOperations() => _operations = null;
 
-    /// <summary>Shrinks an entry that only a dump or a lagging follower will read again.</summary>
-    public void Compress()
-    {
-        if (_request is not { OriginalLength: null, Bytes: { Length: >= MinCompressedLength } bytes })
-        {
-            return;
-        }
-
-        using var compressed = new MemoryStream();
-        using (var deflate = new DeflateStream(compressed, CompressionLevel.Fastest))
-        {
-            deflate.Write(bytes);
-        }
-
-        _request = new StoredRequest(compressed.ToArray(), bytes.Length);
-    }
-
     public JsonObject ToJson() => new()
     {
         ["index"] = Index,
@@ -72,23 +51,5 @@ internal sealed class LogEntry(long index, long term, string clientId, long epoc
     {
         using var document = JsonDocument.Parse(request);
         return [.. Clause.ListFrom(document.RootElement)];
-    }
-
-    /// <param name="Bytes">The request.</param>
-    /// <param name="OriginalLength">Null unless the bytes are compressed.</param>
-    private sealed record StoredRequest(byte[] Bytes, int? OriginalLength)
-    {
-        public byte[] Read()
-        {
-            if (OriginalLength is not { } length)
-            {
-                return Bytes;
-            }
-
-            var original = new byte[length];
-            using var deflate = new DeflateStream(new MemoryStream(Bytes), CompressionMode.Decompress);
-            deflate.ReadExactly(original);
-            return original;
-        }
     }
 }

@@ -167,10 +167,6 @@ internal sealed class RaftState
             Committed = Operations.Apply(Committed, Log[i].Operations, oldLog: true) ?? Committed;
             Log[i].ForgetOperations();
             CommitIndex = i;
-            if (Log.Holds(i - Configuration.Settings.CompactionStepSize))
-            {
-                Log[i - Configuration.Settings.CompactionStepSize].Compress();
-            }
         }
 
         if (CommitIndex - LastCompaction >= Configuration.Settings.CompactionStepSize)

@@ -1,4 +1,3 @@
-using System.Text;
 using Armadillo.ArangodEmulator.Agency.Raft;
 
 namespace Armadillo.ArangodEmulator.Tests.Agency.Raft;
@@ -6,16 +5,12 @@ namespace Armadillo.ArangodEmulator.Tests.Agency.Raft;
 public sealed class LogEntryTests
 {
     [Fact]
-    public void A_compressed_entry_returns_its_request_to_the_letter()
+    public void An_entry_that_has_forgotten_its_operations_reads_them_from_its_request()
     {
-        var request = Encoding.UTF8.GetBytes($$"""{ "/a": "{{new string('x', 1000)}}" }""");
-        var entry = new LogEntry(1, 1, "", 0, request);
+        var entry = new LogEntry(1, 1, "", 0, """{"/a":1}"""u8.ToArray()) { Operations = [] };
 
-        entry.Compress();
-        entry.Compress();
+        entry.ForgetOperations();
 
-        Assert.NotSame(request, entry.Request);
-        Assert.Equal(request, entry.Request);
         Assert.Single(entry.Operations);
     }
 }

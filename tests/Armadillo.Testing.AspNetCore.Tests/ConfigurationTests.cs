@@ -29,6 +29,15 @@ public sealed class ConfigurationTests(Notebook notebook)
         "mine", Start(builder => builder.UseSetting("ConnectionStrings:Notes", "mine")).GetRequiredService<Notes>().ConnectionString);
 
     [Fact]
+    public void A_setting_that_is_copied_from_the_file_of_the_application_is_refused()
+    {
+        var failure = Assert.Throws<InvalidOperationException>(
+            () => Start(builder => builder.UseSetting("ConnectionStrings:Notes", "secret of appsettings")));
+
+        Assert.Contains("has ConnectionStrings:Notes, which Notebook does not replace", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_value_in_memory_replaces_a_connection_string()
     {
         var services = Start(builder => builder.UseEnvironment("Reports")

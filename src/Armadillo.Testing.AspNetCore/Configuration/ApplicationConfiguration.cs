@@ -134,8 +134,22 @@ internal sealed class ApplicationConfiguration
         return isOfFixture || HasSetting(key);
     }
 
-    private bool IsUnreplaced(IConfigurationRoot configuration, string key) =>
-        !TryGetReplacement(key, out _) && !_settings.IsKept(key) && IsConfigured(configuration, key);
+    private bool IsUnreplaced(IConfigurationRoot configuration, string key)
+    {
+        if (_settings.IsKept(key))
+        {
+            return false;
+        }
+
+        if (!TryGetReplacement(key, out var replacement))
+        {
+            return IsConfigured(configuration, key);
+        }
+
+        // UseConfiguration copies a whole file into the settings, and that may be the application's own.
+        return !string.IsNullOrWhiteSpace(replacement) && configuration.Providers.OfType<FileConfigurationProvider>()
+            .Any(file => file.TryGet(key, out var value) && value == replacement);
+    }
 
     private void RefuseUnreplaced(IConfigurationRoot configuration)
     {

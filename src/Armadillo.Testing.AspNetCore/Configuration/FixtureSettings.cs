@@ -43,6 +43,7 @@ internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers
         var calls = keys.Select(key => $"KeepConnectionString(\"{key[Prefix.Length..]}\");");
         return $"The application's configuration has {string.Join(" and ", keys)}, which {fixtureName} does not replace. "
             + $"Its servers with a connection string are: {offered}. Give a server that Name, or set Settings[\"{keys[0]}\"]. "
+            + "Do not pass the application's own settings file to UseConfiguration. "
             + $"To use the configured value on purpose, add this to the constructor of {fixtureName}: {string.Join(' ', calls)}";
     }
 }

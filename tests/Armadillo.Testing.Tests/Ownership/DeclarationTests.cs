@@ -98,6 +98,14 @@ public sealed class DeclarationTests
         Assert.Contains("a setting of the whole run", needsRun.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_fixture_whose_initializer_nobody_would_call_is_refused()
+    {
+        var refusal = Assert.Throws<InvalidOperationException>(() => TestClasses.ThrowIfInitializedByFramework(typeof(OnceTests)));
+
+        Assert.Contains("OnStartedAsync, and remove IAsyncLifetime", refusal.Message, StringComparison.Ordinal);
+    }
+
     public enum Change
     {
         None,

@@ -96,11 +96,34 @@ public sealed class OnceTests : IAsyncLifetime
         {
             var series = await SetUpAsync(async () =>
             {
-                await Books.AddOnceAsync(book);
                 Assert.Equal("plays", await Books.OnceAsync("value", _ => Task.FromResult(book)));
+                await Books.AddOnceAsync(book);
             });
             await series.RunAsync(() => Books.ExpectAsync(book));
         }
+    }
+
+    [Fact]
+    public async Task Work_that_has_found_its_data_in_that_of_other_work_depends_on_that()
+    {
+        await SetUpAsync(async () =>
+        {
+            await Books.OnceAsync("demo", _ => Books.AddAsync("plays"));
+            await Books.AddOnceAsync("plays");
+        });
+
+        var refusal = await (await SetUpWithAsync("plays")).RunRefusedAsync();
+
+        Assert.Contains("on the data of \"demo\"", refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Code_that_runs_beside_the_call_gets_the_servers_after_it()
+    {
+        var first = await SetUpAsync(() => Task.WhenAll(Books.AddOnceAsync("plays"), Books.AddAsync("own")));
+
+        await first.RunAsync(() => Books.ExpectAsync("plays", "own"));
+        await (await SetUpWithAsync("plays")).RunAsync(() => Books.ExpectAsync("plays"));
     }
 
     [Theory]

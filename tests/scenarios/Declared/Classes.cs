@@ -24,7 +24,7 @@ public sealed class DeclaresPlays : IClassFixture<DeclaresPlays.SetUp>
 public sealed class DeclaresPlays
 {
     [ClassInitialize]
-    public static Task SetUpAsync(TestContext context) => Seeds.AddPlaysAsync();
+    public static async Task SetUpAsync(TestContext context) => await Seeds.AddPlaysAsync();
 #else
 public sealed class DeclaresPlays
 {
@@ -33,7 +33,7 @@ public sealed class DeclaresPlays
 #else
     [OneTimeSetUp]
 #endif
-    public static Task SetUpAsync() => Seeds.AddPlaysAsync();
+    public static async Task SetUpAsync() => await Seeds.AddPlaysAsync();
 #endif
 
     [Test]
@@ -52,7 +52,7 @@ public sealed class DeclaresPlaysAndAddsPoems : IClassFixture<DeclaresPlaysAndAd
 public sealed class DeclaresPlaysAndAddsPoems
 {
     [ClassInitialize]
-    public static Task SetUpAsync(TestContext context) => Seeds.AddPlaysAndPoemsAsync();
+    public static async Task SetUpAsync(TestContext context) => await Seeds.AddPlaysAndPoemsAsync();
 #else
 public sealed class DeclaresPlaysAndAddsPoems
 {
@@ -61,7 +61,7 @@ public sealed class DeclaresPlaysAndAddsPoems
 #else
     [OneTimeSetUp]
 #endif
-    public static Task SetUpAsync() => Seeds.AddPlaysAndPoemsAsync();
+    public static async Task SetUpAsync() => await Seeds.AddPlaysAndPoemsAsync();
 #endif
 
     [Test]
@@ -80,7 +80,7 @@ public sealed class DeclaresReviewsOfPlays : IClassFixture<DeclaresReviewsOfPlay
 public sealed class DeclaresReviewsOfPlays
 {
     [ClassInitialize]
-    public static Task SetUpAsync(TestContext context) => Seeds.AddReviewsAsync();
+    public static async Task SetUpAsync(TestContext context) => await Seeds.AddReviewsAsync();
 #else
 public sealed class DeclaresReviewsOfPlays
 {
@@ -89,7 +89,7 @@ public sealed class DeclaresReviewsOfPlays
 #else
     [OneTimeSetUp]
 #endif
-    public static Task SetUpAsync() => Seeds.AddReviewsAsync();
+    public static async Task SetUpAsync() => await Seeds.AddReviewsAsync();
 #endif
 
     [Test]

@@ -13,9 +13,21 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
 {
     private readonly ConcurrentDictionary<Assembly, Lazy<AssemblyRun>> _runs = new();
 
+    /// <summary>Whether the framework says which class is running, so that no stack is needed for that.</summary>
+    internal bool NamesClasses { get; private set; }
+
     /// <summary>Returns the scope of a class; <see langword="null"/> in a suite that relies on inference alone.</summary>
     /// <param name="testClass">The class that the framework is running; <see langword="null"/> when it names none.</param>
-    public SetUpScope? FindScope(Type? testClass) => testClass is null ? null : Get(testClass.Assembly).SetUps.FindDeclared(testClass);
+    public SetUpScope? FindScope(Type? testClass)
+    {
+        if (testClass is null || Get(testClass.Assembly).SetUps.FindDeclared(testClass) is not { } scope)
+        {
+            return null;
+        }
+
+        NamesClasses = true;
+        return scope;
+    }
 
     /// <summary>Ends the scope of <see cref="FindScope"/> after the last test and the teardown of its class.</summary>
     /// <param name="testClass">The class.</param>

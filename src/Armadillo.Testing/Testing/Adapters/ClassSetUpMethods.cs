@@ -19,6 +19,12 @@ public static class ClassSetUpMethods
     {
         ArgumentNullException.ThrowIfNull(runs);
         ArgumentNullException.ThrowIfNull(isSetUp);
+        if (runs.NamesClasses)
+        {
+            // An asynchronous method is still on the stack when the framework goes on to the first test.
+            return null;
+        }
+
         var type = HookBoundary.Get("find the class set-up that is calling", () => FindCallingClass(isSetUp), fallback: null);
         return type is null ? null : runs.Get(type.Assembly).SetUps.GetUnclaimed(type);
     }

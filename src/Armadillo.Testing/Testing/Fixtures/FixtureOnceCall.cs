@@ -10,6 +10,7 @@ internal sealed class FixtureOnceCall(FixtureAccess access, FixtureResets resets
     public async Task<object?> RunAsync()
     {
         var scope = access.FindCallingScope();
+        using var announced = scope?.SetUp.OnceCalls.Announce();
         using var entered = access.Declarations.Run?.Enter();
         if (access.Host.IsCallerPreparing)
         {

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Ownership;
@@ -17,12 +19,28 @@ internal sealed class SetUpOnceCalls(SetUp owner)
 
     /// <summary>The works whose data has come along with that of another. The set-up may still call them.</summary>
     private readonly ConcurrentDictionary<(TestBed TestBed, string Name), Exception> _uncalled = [];
-    private int _callCount;
+    private ImmutableList<Task> _calls = [];
 
     /// <summary>Called when a call has saved a baseline or switched to one.</summary>
     public Func<TestBed, Task> OnBaselineChangedAsync { get; set; } = static _ => Task.CompletedTask;
 
-    public bool IsWorking => Volatile.Read(ref _callCount) > 0;
+    public bool IsWorking => !_calls.IsEmpty;
+
+    /// <summary>Notes that a call is in progress, until the result is disposed.</summary>
+    public IDisposable Announce()
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        ImmutableInterlocked.Update(ref _calls, all => all.Add(ended.Task));
+        return new Disposal(() =>
+        {
+            ImmutableInterlocked.Update(ref _calls, all => all.Remove(ended.Task));
+            ended.TrySetResult();
+        });
+    }
+
+    /// <summary>Holds back code that runs beside a call, as the class fixtures of xUnit v2 do. The work may need an application.</summary>
+    public Task WaitIfBesideAsync() =>
+        OnceWork.Calling.Any() || ApplicationThreads.Current is not null ? Task.CompletedTask : Task.WhenAll(_calls);
 
     /// <summary>Returns the refusal for data that the set-up has got without asking for it; null when there is none.</summary>
     public Exception? FindUncalledWork() => _uncalled.Values.FirstOrDefault();
@@ -31,29 +49,35 @@ internal sealed class SetUpOnceCalls(SetUp owner)
     {
         var gate = _gates.GetOrAdd(OnceWork.Calling.LastOrDefault() ?? (object)this, static _ => new SemaphoreSlim(1));
         using var turn = await gate.EnterAsync(call.CancellationToken).ConfigureAwait(false);
-        Interlocked.Increment(ref _callCount);
-        try
+        var work = await ApplyAsync(testBed, call).ConfigureAwait(false);
+        foreach (var name in work.Parts)
         {
-            var work = await ApplyAsync(testBed, call).ConfigureAwait(false);
-            foreach (var name in work.Parts)
-            {
-                _uncalled.TryRemove((testBed, name), out _);
-            }
-
-            foreach (var outer in OnceWork.Calling.Where(outer => outer.Topology == work.Topology))
-            {
-                outer.Parts = outer.Parts.Union(work.Parts);
-            }
-
-            return await work.Result.ConfigureAwait(false);
+            _uncalled.TryRemove((testBed, name), out _);
         }
-        finally
+
+        foreach (var outer in OnceWork.Calling.Where(outer => outer.Topology == work.Topology))
         {
-            Interlocked.Decrement(ref _callCount);
+            outer.Parts = outer.Parts.Union(work.Parts);
         }
+
+        return await work.Result.ConfigureAwait(false);
     }
 
     private static TopologyBaseline GetBaseline(TestBed testBed) => SetUpData.Of(testBed).Store.GetActive(testBed.Topology);
+
+    private static bool HasDataOf(TestBed testBed, OnceWork work)
+    {
+        var present = GetBaseline(testBed).Content;
+        if (work.Baseline is not { } saved || work.Parts.Contains(work.FirstCall.Name))
+        {
+            return present.Works.IsSupersetOf(work.Parts);
+        }
+
+        // Work may have written nothing only because it has found its rows, so the caller needs all that it has found.
+        var ofFixture = SetUpData.Of(testBed).Store.Get(testBed.Topology).Content;
+        var hasOtherData = saved.Content.OtherData == present.OtherData || saved.Content.OtherData == ofFixture.OtherData;
+        return hasOtherData && present.Works.IsSupersetOf(saved.Content.Works);
+    }
 
     private async Task<OnceWork> ApplyAsync(TestBed testBed, OnceCall call)
     {
@@ -67,7 +91,7 @@ internal sealed class SetUpOnceCalls(SetUp owner)
         }
 
         await work.Result.ConfigureAwait(false);
-        if (!GetBaseline(testBed).Content.Works.IsSupersetOf(work.Parts))
+        if (!HasDataOf(testBed, work))
         {
             await SwitchAsync(testBed, call, work).ConfigureAwait(false);
         }
@@ -96,8 +120,7 @@ internal sealed class SetUpOnceCalls(SetUp owner)
         }
 
         var isBorrowed = owner.Servers.Holds.IsBorrowed(testBed);
-        var hasData = lease.Data.OnceWorks.Find(testBed.Topology, call) is { Result.IsCompleted: true } done
-            && watch.Baseline.Content.Works.IsSupersetOf(done.Parts);
+        var hasData = lease.Data.OnceWorks.Find(testBed.Topology, call) is { Result.IsCompleted: true } done && HasDataOf(testBed, done);
         if (hasData || (!wasOpen && !isBorrowed))
         {
             return;

@@ -64,6 +64,7 @@ internal sealed class AssemblyWideFixtures(AssemblyRun run)
                 $"{declaration} must name a fixture of this library, or a subclass of one, with a public parameterless constructor.");
         }
 
+        TestClasses.ThrowIfInitializedByFramework(type);
         var wasCreating = IsCreating;
         IsCreating = true;
         try

@@ -50,6 +50,11 @@ internal sealed class FixtureCache(IServiceProvider services)
             SetUpScope.Leave();
         }
 
+        if (model is null && type.IsAssignableTo(typeof(IFixtureWrapper)))
+        {
+            TestClasses.ThrowIfInitializedByFramework(type);
+        }
+
         if (model is not null && !Array.Exists(type.GetConstructors(), constructor => CanSupply(constructor.GetParameters())))
         {
             return model.CopyUnstarted();

@@ -216,6 +216,7 @@ public sealed class SetUpScope
     internal async Task OpenAsync(ITopologyFixture fixture, TestBed testBed)
     {
         _taken[fixture] = true;
+        await SetUp.OnceCalls.WaitIfBesideAsync().ConfigureAwait(false);
         await SetUp.Observer.OnAddressReadAsync().ConfigureAwait(false);
         if (SetUp.Servers.Find(testBed) is not { IsOpen: true })
         {

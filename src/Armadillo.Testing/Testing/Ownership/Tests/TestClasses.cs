@@ -21,6 +21,16 @@ internal static class TestClasses
     /// <summary>Whether instances of the type are fixtures.</summary>
     public static bool IsFixture(Type type) => type.IsAssignableTo(typeof(ITopologyFixture)) && !type.IsAbstract;
 
+    /// <summary>Refuses a fixture that the library is to create, and whose initializer only its test framework would call.</summary>
+    public static void ThrowIfInitializedByFramework(Type fixture)
+    {
+        if (Array.Find(fixture.GetInterfaces(), type => type.Name is "IAsyncLifetime" or "IAsyncInitializer") is { } lifetime)
+        {
+            throw new InvalidOperationException($"The test framework does not create {fixture.Name}, so nothing would call its "
+                + $"InitializeAsync. Move that code into OnStartedAsync, and remove {lifetime.Name}.");
+        }
+    }
+
     /// <summary>Returns the fixtures that it declares by a generic interface such as <c>IClassFixture</c>, itself or through its collection.</summary>
     public static IReadOnlyCollection<Type> GetDeclaredFixtures(Type testClass) =>
     [

@@ -114,6 +114,7 @@ public sealed class ScenarioTests(NUnitRun run) : SharedScenarioTests(run), ICla
 
         Assert.Equal("Failed", failed.Outcome);
         Assert.Contains("asks for ITestRun in its constructor, which belongs to one test", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]", failed.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -14,15 +14,27 @@ internal static class RunningClass
     public static Type? Find()
     {
         // The property of that name throws in [AssemblyInitialize].
-        if (_currentContext?.GetValue(null) is TestContext context
-            && context.Properties.TryGetValue(nameof(TestContext.FullyQualifiedTestClassName), out var value) && value is string name)
+        if (_currentContext?.GetValue(null) is not TestContext context
+            || !context.Properties.TryGetValue(nameof(TestContext.FullyQualifiedTestClassName), out var value) || value is not string name
+            || _classes.GetOrAdd(name, FindByName) is not { } type)
         {
-            return _classes.GetOrAdd(name, FindByName);
+            return null;
+        }
+
+        if (type.IsDefined(typeof(TopologyTestsAttribute), inherit: false))
+        {
+            return type;
+        }
+
+        if (context.Properties.ContainsKey(nameof(TestContext.TestName)) && type.Assembly.IsDefined(typeof(AssemblyWideFixtureAttribute)))
+        {
+            throw new InvalidOperationException(
+                $"The assembly-wide fixtures are not reset after the tests of {type.Name}. Replace its [TestClass] with [TopologyTests].");
         }
 
         return null;
     }
 
-    private static Type? FindByName(string name) => AppDomain.CurrentDomain.GetAssemblies().Select(assembly => assembly.GetType(name))
-        .FirstOrDefault(type => type?.IsDefined(typeof(TopologyTestsAttribute), inherit: false) is true);
+    private static Type? FindByName(string name) =>
+        AppDomain.CurrentDomain.GetAssemblies().Select(assembly => assembly.GetType(name)).FirstOrDefault(type => type is not null);
 }

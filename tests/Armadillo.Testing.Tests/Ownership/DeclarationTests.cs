@@ -69,7 +69,10 @@ public sealed class DeclarationTests
     [Theory]
     [InlineData(InferenceMode.On, Change.None, true)]
     [InlineData(InferenceMode.On, Change.Assignment, true)]
-    [InlineData(InferenceMode.On, Change.Item, false)]
+    [InlineData(InferenceMode.On, Change.Item, true)]
+    [InlineData(InferenceMode.On, Change.Entry, true)]
+    [InlineData(InferenceMode.On, Change.InSet, true)]
+    [InlineData(InferenceMode.On, Change.FixtureInSet, false)]
     [InlineData(InferenceMode.Off, Change.None, true)]
     [InlineData(InferenceMode.Off, Change.Assignment, false)]
     [InlineData(InferenceMode.Off, Change.Item, false)]
@@ -111,6 +114,9 @@ public sealed class DeclarationTests
         None,
         Assignment,
         Item,
+        Entry,
+        InSet,
+        FixtureInSet,
     }
 
     private static class Flagged
@@ -137,22 +143,34 @@ public sealed class DeclarationTests
     private sealed class Catalog : Library
     {
         private readonly Change _change;
+        private readonly Dictionary<string, int> _names = [];
+        private readonly HashSet<object> _set = [];
         private List<int> _ids = [];
 
-        public Catalog(Change change) => (_change, Count) = (change, () => _ids.Count);
+        public Catalog(Change change) => (_change, Count) = (change, () => _ids.Count + _names.Count + _set.Count);
 
         /// <summary>Refers to the fixture, without being changed itself.</summary>
         public Func<int> Count { get; }
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken)
         {
-            if (_change == Change.Assignment)
+            switch (_change)
             {
-                _ids = [1];
-            }
-            else if (_change == Change.Item)
-            {
-                _ids.Add(1);
+                case Change.Assignment:
+                    _ids = [1];
+                    break;
+                case Change.Item:
+                    _ids.Add(1);
+                    break;
+                case Change.Entry:
+                    _names["atlas"] = 1;
+                    break;
+                case Change.InSet:
+                    _set.Add(1);
+                    break;
+                case Change.FixtureInSet:
+                    _set.Add(this);
+                    break;
             }
 
             return Task.CompletedTask;

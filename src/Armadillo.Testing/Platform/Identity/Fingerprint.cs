@@ -18,6 +18,9 @@ internal sealed class Fingerprint
     /// <summary>The first part whose content is unknown; null when the value is described completely.</summary>
     public FingerprintPart? FirstOpaquePart => Parts.FirstOrDefault(part => part.IsOpaque);
 
+    /// <summary>For the result of <see cref="OfPart"/>: whether the object leads to its owner.</summary>
+    public bool RefersToOwner => Parts.Any(part => part.Text == FingerprintWriter.DescribeAncestor(depth: 0));
+
     /// <summary>Describes a spec: its lists count by their items, its dictionaries and sets by their entries in any order.</summary>
     /// <param name="name">Name of the value in messages.</param>
     /// <param name="value">The value.</param>

@@ -44,6 +44,8 @@ internal sealed class FingerprintWriter
         }
     }
 
+    public static string DescribeAncestor(int depth) => string.Create(CultureInfo.InvariantCulture, $"ancestor {depth}");
+
     private static IEnumerable<FieldInfo> FindFields(Type type)
     {
         if (type.IsDefined(typeof(IExcludesFields), inherit: false))
@@ -91,7 +93,7 @@ internal sealed class FingerprintWriter
         }
         else if (_ancestors.FindIndex(ancestor => ReferenceEquals(ancestor, value)) is >= 0 and var depth)
         {
-            _parts.Add(new FingerprintPart(path, string.Create(CultureInfo.InvariantCulture, $"ancestor {depth}"), null));
+            _parts.Add(new FingerprintPart(path, DescribeAncestor(depth), null));
         }
         else
         {

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using Armadillo.Testing.Identity;
@@ -6,8 +7,8 @@ using Armadillo.Testing.TestBeds;
 namespace Armadillo.Testing.Inference;
 
 /// <summary>
-/// Gives equal fixtures the values that <c>OnStartedAsync</c> has assigned to the fields of one of them. A change within an object, such
-/// as an item in a list, cannot be passed on.
+/// Gives equal fixtures what <c>OnStartedAsync</c> has put into the fields of one of them: assigned values, the items of lists and
+/// dictionaries, and other objects that it has changed. Released suites rely on such fixtures having the same servers.
 /// </summary>
 internal sealed class FieldCopier : PreparationRecorder
 {
@@ -25,13 +26,16 @@ internal sealed class FieldCopier : PreparationRecorder
         assigned.UnionWith(before.Where(state => state.WasAssigned).Select(state => state.Field));
         var values = assigned.ToDictionary(field => field, field => field.GetValue(fixture));
         var mutated = before.FindAll(state => !assigned.Contains(state.Field) && state.WasMutated);
+        var copies = mutated.ConvertAll(state => state.PrepareCopy());
+        var canBeCopied = !mutated.Exists(state => state.RefersToFixture);
         return other =>
         {
-            if (!mutated.TrueForAll(state => state.IsAlsoIn(other)))
+            if (!canBeCopied)
             {
                 return false;
             }
 
+            copies.ForEach(copyTo => copyTo(other));
             foreach (var (field, value) in values)
             {
                 field.SetValue(other, value);
@@ -65,7 +69,51 @@ internal sealed class FieldCopier : PreparationRecorder
 
         public bool WasMutated => !_content.Matches(Fingerprint.OfPart(fixture, _value));
 
-        public bool IsAlsoIn(object other) =>
-            member.DeclaringType!.IsInstanceOfType(other) && ReferenceEquals(_value, member.GetValue(other));
+        /// <summary>Whether the object would go on using its fixture after that has been disposed.</summary>
+        public bool RefersToFixture => Fingerprint.OfPart(fixture, _value).RefersToOwner;
+
+        /// <summary>Returns what gives another fixture the present content of the field.</summary>
+        public Action<object> PrepareCopy()
+        {
+            var refill = PrepareRefill(_value);
+            return other =>
+            {
+                var target = member.GetValue(other);
+                if (refill is null || target?.GetType() != _value!.GetType())
+                {
+                    member.SetValue(other, _value);
+                }
+                else if (target != _value)
+                {
+                    refill(target);
+                }
+            };
+        }
+
+        /// <summary>Each fixture keeps its own collection, so that the tests of one class cannot empty that of another.</summary>
+        private static Action<object>? PrepareRefill(object? source)
+        {
+            if (source is IList { IsFixedSize: false } list && FrameworkTypes.Contains(list.GetType()))
+            {
+                var items = list.Cast<object?>().ToList();
+                return target =>
+                {
+                    ((IList)target).Clear();
+                    items.ForEach(item => ((IList)target).Add(item));
+                };
+            }
+
+            if (source is IDictionary { IsFixedSize: false } dictionary && FrameworkTypes.Contains(dictionary.GetType()))
+            {
+                var entries = dictionary.Keys.Cast<object>().Select(key => new DictionaryEntry(key, dictionary[key])).ToList();
+                return target =>
+                {
+                    ((IDictionary)target).Clear();
+                    entries.ForEach(entry => ((IDictionary)target).Add(entry.Key, entry.Value));
+                };
+            }
+
+            return null;
+        }
     }
 }

@@ -39,6 +39,25 @@ public sealed class DeclarationTests
     }
 
     [Fact]
+    public async Task OnceAsync_overrules_the_guess_that_a_fixture_is_private_to_the_class_that_has_created_it()
+    {
+        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun(InferenceMode.On));
+        Library created = null!;
+
+        await new ClassSeries<Library>(tests, "First").SetUpAsync(async () =>
+        {
+            created = tests.Create(() => new Library());
+            await created.AddOnceAsync("plays");
+            await created.AddAsync("own");
+        });
+
+        await using (created)
+        {
+            await tests.RunAsync(() => created.ExpectAsync());
+        }
+    }
+
+    [Fact]
     public void An_assembly_wide_fixture_without_its_attribute_names_the_line()
     {
         var refusal = Assert.Throws<InvalidOperationException>(AssemblyWideFixture.Get<Library>);

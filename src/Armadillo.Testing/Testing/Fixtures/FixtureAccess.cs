@@ -17,7 +17,7 @@ internal sealed class FixtureAccess
     private readonly TestScope? _owningTest;
 
     /// <summary>The class or collection whose set-up has created the fixture; null when it is not known to belong to one.</summary>
-    private readonly SetUpScope? _owningScope;
+    private volatile SetUpScope? _owningScope;
 
     /// <summary>The class whose static initializer has created the fixture; null for any other fixture.</summary>
     private readonly Type? _staticOwner;
@@ -81,6 +81,15 @@ internal sealed class FixtureAccess
 
     /// <summary>The test that the calling code belongs to; null outside of tests, and without an adapter.</summary>
     public TestScope? CurrentTest => TestScope.Find(Host.AssemblyRun);
+
+    /// <summary>Stops assuming that only the class which has created the fixture uses it. It may be in a static field.</summary>
+    public void ForgetInferredOwner()
+    {
+        if (_owningScope is { IsClass: true } scope && !scope.Declares(_definition.Fixture.GetType()))
+        {
+            _owningScope = null;
+        }
+    }
 
     public bool IsCreatedBy(SetUpScope scope) => scope == _owningScope;
 

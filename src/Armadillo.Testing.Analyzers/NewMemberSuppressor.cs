@@ -18,7 +18,7 @@ public sealed class NewMemberSuppressor : DiagnosticSuppressor
     private static readonly string[] _newMembers =
     [
         "CaptureBaselineAsync", "ConnectionString", "InitialSpec", "ResetAsync", "StartAsync",
-        "Database", "GetShardsAsync", "ObserveConnections", "WaitUntilInSyncAsync",
+        "GetShardsAsync", "MainDatabase", "ObserveConnections", "WaitUntilInSyncAsync",
         "HttpTarget", "NewStatements", "ReadNewStatements", "ReadStatements", "Statements", "TransactionId",
     ];
 

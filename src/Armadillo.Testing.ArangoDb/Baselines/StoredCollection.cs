@@ -92,7 +92,8 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         }
 
         // Only a new collection gives out the keys of an autoincrement generator again. The next pass checks the result.
-        if (pass is { IsFirst: true, KeepsNewObjects: false } && differing is ["keyOptions"])
+        // Seeded documents would get new revisions, although no test has touched them.
+        if (pass is { IsFirst: true, KeepsNewObjects: false } && _documents.IsEmpty && differing is ["keyOptions"])
         {
             await DropAsync(cancellationToken).ConfigureAwait(false);
             await CreateAsync(pass, cancellationToken).ConfigureAwait(false);

@@ -26,6 +26,8 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
     /// <summary>The stamp of a large collection after the current reset has written to it.</summary>
     private CollectionStamp? _restoredStamp;
 
+    public bool IsEmpty => _documents.Count == 0;
+
     public async Task CaptureAsync(CancellationToken cancellationToken)
     {
         _stamp = await database.GetStampAsync(collection, cancellationToken).ConfigureAwait(false);

@@ -38,7 +38,7 @@ public static class ArangoDbServiceCollectionExtensions
             .WithType(static topology => topology as ArangoAgency)
             .WithType(static topology => topology as ArangoSingleServer)
             .WithType(static topology => (topology as ArangoSingleServer)?.Server)
-            .WithType(static topology => (topology as ArangoCluster)?.Agency ?? (topology as ArangoAgency)?.Agency)
+            .WithType(static topology => (topology as ArangoCluster)?.Agency ?? (topology as ArangoAgency)?.InjectedAgency)
             .WithTestResource(TestDatabaseFactory.CreateAsync, TestDatabaseFactory.DeleteAsync)
             .WithBaselines(CreateBaselines, static spec => spec.Parts.Any(part => part.Source is ArangoSpec { ResetData: true }))
             .WithResetWarning(FindResetWarning)

@@ -57,7 +57,7 @@ public class SingleServerFixture : ArangoFixture<SingleServerSpec, ArangoSingleS
     public ArangoServer Server => Arango.Server;
 
     /// <summary>The fixture's database, which its migrations have prepared.</summary>
-    public TestDatabase Database => Server.Database;
+    public TestDatabase MainDatabase => Server.Database;
 
     /// <summary>The connection string of the fixture's database, for the driver Core.Arango.</summary>
     public string ConnectionString => Server.ConnectionString;
@@ -104,7 +104,7 @@ public class ClusterFixture : ArangoFixture<ClusterSpec, ArangoCluster>
     public IReadOnlyList<ArangoServer> Coordinators => Arango.Coordinators;
 
     /// <summary>The fixture's database on the first coordinator, which its migrations have prepared.</summary>
-    public TestDatabase Database => Coordinators[0].Database;
+    public TestDatabase MainDatabase => Coordinators[0].Database;
 
     /// <summary>The connection string of the fixture's database on the first coordinator, for the driver Core.Arango.</summary>
     public string ConnectionString => Coordinators[0].ConnectionString;

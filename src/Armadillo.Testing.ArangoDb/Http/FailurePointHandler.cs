@@ -5,7 +5,13 @@ namespace Armadillo.Testing.ArangoDb.Http;
 /// <summary>Leads the requests of a test's client through a link while a failure point is set, even if its address is direct.</summary>
 internal sealed class FailurePointHandler(IReadOnlyList<Instance> servers, HttpMessageHandler inner) : DelegatingHandler(inner)
 {
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        base.SendAsync(Redirect(request), cancellationToken);
+
+    protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        base.Send(Redirect(request), cancellationToken);
+
+    private HttpRequestMessage Redirect(HttpRequestMessage request)
     {
         var address = request.RequestUri!;
         foreach (var server in servers)
@@ -16,6 +22,6 @@ internal sealed class FailurePointHandler(IReadOnlyList<Instance> servers, HttpM
             }
         }
 
-        return base.SendAsync(request, cancellationToken);
+        return request;
     }
 }

@@ -19,16 +19,35 @@ public sealed class PlainFixtureTests
     {
         await using var tests = new TestSeries<OneServer>(() => new());
 
-        await tests.RunAsync(async () =>
+        var output = await tests.RunAsync(async () =>
         {
-            var (server, database) = (tests.Fixture.Server, tests.Fixture.Database);
-            await database.FailurePoints.SetAsync(Requests.Any, ArangoErrors.Unavailable.Times(3));
+            var (server, database) = (tests.Fixture.Server, tests.Fixture.MainDatabase);
+            await database.FailurePoints.SetAsync(Requests.Any, ArangoErrors.Unavailable.Times(4));
 
+            using var request = new HttpRequestMessage(HttpMethod.Get, "_api/collection");
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, (await Task.Run(() => database.HttpClient.Send(request))).StatusCode);
             await Assert.ThrowsAsync<ArangoRequestException>(() => database.QueryAsync("RETURN 1"));
             await Assert.ThrowsAsync<ArangoRequestException>(() => server.QueryAsync("RETURN 1"));
             Assert.Equal(HttpStatusCode.ServiceUnavailable, (await server.HttpClient.GetAsync("/_api/collection")).StatusCode);
             Assert.Equal(server.Endpoint, server.ClientEndpoint);
         });
+
+        Assert.Contains("Only the library's own clients can hit this point", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task What_OnceAsync_creates_stays_and_what_its_caller_has_created_before_does_not()
+    {
+        await using var tests = new TestSeries<OneServer>(() => new());
+        var single = tests.Fixture;
+
+        await tests.RunAsync(async () =>
+        {
+            await single.Server.CreateCollectionAsync("own");
+            await single.OnceAsync("seed", token => single.Server.CreateCollectionAsync("seed", cancellationToken: token));
+        });
+
+        await tests.RunAsync(async () => Assert.Equal(["seed"], await single.MainDatabase.Requests.ListCollectionsAsync(default)));
     }
 
     [Fact]
@@ -99,13 +118,13 @@ public sealed class PlainFixtureTests
             async () =>
             {
                 await single.Server.CreateCollectionAsync("orders");
-                await single.Database.CreateGraphAsync(JsonNode.Parse(Graph)!.AsObject());
-                await single.Database.SendAsync(HttpMethod.Post, "_api/collection", new JsonObject { ["name"] = "forgotten" });
+                await single.MainDatabase.CreateGraphAsync(JsonNode.Parse(Graph)!.AsObject());
+                await single.MainDatabase.SendAsync(HttpMethod.Post, "_api/collection", new JsonObject { ["name"] = "forgotten" });
             },
             [single]);
 
         Assert.Equal(count, Assert.IsType<TestLeftoversException>(Assert.Single(problems)).Leftovers.Count);
-        await tests.RunAsync(async () => Assert.Empty(await single.Database.Requests.ListCollectionsAsync(CancellationToken.None)));
+        await tests.RunAsync(async () => Assert.Empty(await single.MainDatabase.Requests.ListCollectionsAsync(CancellationToken.None)));
     }
 
     [Fact]
@@ -160,7 +179,7 @@ public sealed class PlainFixtureTests
             Assert.Same(first ??= tests.Fixture.Topology, tests.Fixture.Topology);
             foreach (var name in (string[])["orders", "events"])
             {
-                var removed = await tests.Fixture.Database.QueryAsync($"FOR d IN {name} REMOVE d IN {name} RETURN OLD._key == 'a'");
+                var removed = await tests.Fixture.MainDatabase.QueryAsync($"FOR d IN {name} REMOVE d IN {name} RETURN OLD._key == 'a'");
                 Assert.Equal([false, true], removed.Select(hasKey => (bool)hasKey!).Order());
             }
         }

@@ -60,13 +60,13 @@ public sealed class ExpectedCrash : IDisposable
 
     private async Task ThrowIfKilledAsync(CancellationToken cancellationToken)
     {
-        if (IsForStart || Instance.Parts.Run is not { } run)
+        if (IsForStart || Instance.Parts.Run is not { IsKillRequested: true } run)
         {
             return;
         }
 
         await Task.WhenAny(_report.Task, run.ExitHandled.Task).WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (Report is null && run is { IsKillRequested: true, IsExitRequested: true })
+        if (Report is null && run.IsExitRequested)
         {
             throw new InvalidOperationException(
                 $"{Instance.Name} was killed on request, as by KillAsync, which is no crash and has no report. To crash it, call "

@@ -1,6 +1,7 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime.Steps;
 
 namespace Armadillo.Testing.Fixtures;
 
@@ -14,7 +15,7 @@ internal sealed class FixtureOnceCall(FixtureAccess access, FixtureResets resets
         using var entered = access.Declarations.Run?.Enter();
         if (access.Host.IsCallerPreparing)
         {
-            return await RunForAllAsync(access.GetTestBed(), static () => Task.CompletedTask).ConfigureAwait(false);
+            return await RunForAllAsync(access.GetTestBed(), static work => work.InvokeAsync()).ConfigureAwait(false);
         }
 
         if (!access.Declarations.TryAddCaller())
@@ -30,7 +31,9 @@ internal sealed class FixtureOnceCall(FixtureAccess access, FixtureResets resets
         if (testBed.SharesData || !SetUpData.Of(testBed).IsReset(testBed))
         {
             // No reset removes the data, but the calling test must not take it for its leftovers.
-            return await RunForAllAsync(testBed, () => lease?.FollowBaselineAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+            var leftovers = lease?.Steps.OfType<Leftovers>().Single();
+            return await RunForAllAsync(testBed, work => leftovers?.KeepItemsOfAsync(work.InvokeAsync) ?? work.InvokeAsync())
+                .ConfigureAwait(false);
         }
 
         if (lease is not null)
@@ -44,7 +47,7 @@ internal sealed class FixtureOnceCall(FixtureAccess access, FixtureResets resets
         }
 
         ThrowIfTooLateForAll(testBed, scope);
-        return await RunForAllAsync(testBed, () => resets.UpdateBaselineAsync(call.CancellationToken)).ConfigureAwait(false);
+        return await RunForAllAsync(testBed, RunAndCaptureAsync).ConfigureAwait(false);
     }
 
     /// <summary>The baseline of the fixture must not change once a test or a class has started from it.</summary>
@@ -64,14 +67,17 @@ internal sealed class FixtureOnceCall(FixtureAccess access, FixtureResets resets
         }
     }
 
-    private async Task<object?> RunForAllAsync(TestBed testBed, Func<Task> keepAsync)
+    private async Task<object?> RunAndCaptureAsync(OnceWork work)
     {
-        var work = await SetUpData.Of(testBed).OnceWorks.RunIfFirstAsync(testBed.Topology, call, testBed.FixtureName, async first =>
-        {
-            var result = await first.InvokeAsync().ConfigureAwait(false);
-            await keepAsync().ConfigureAwait(false);
-            return result;
-        }).ConfigureAwait(false);
+        var result = await work.InvokeAsync().ConfigureAwait(false);
+        await resets.UpdateBaselineAsync(call.CancellationToken).ConfigureAwait(false);
+        return result;
+    }
+
+    private async Task<object?> RunForAllAsync(TestBed testBed, Func<OnceWork, Task<object?>> runAsync)
+    {
+        var work = await SetUpData.Of(testBed).OnceWorks.RunIfFirstAsync(testBed.Topology, call, testBed.FixtureName, runAsync)
+            .ConfigureAwait(false);
         return await work.Result.WaitAsync(call.CancellationToken).ConfigureAwait(false);
     }
 }

@@ -19,6 +19,17 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         }
     }
 
+    /// <summary>Runs work whose items are meant to stay.</summary>
+    public async Task<T> KeepItemsOfAsync<T>(Func<Task<T>> workAsync)
+    {
+        var earlier = await FindAsync(lease.Run.CancellationToken).ConfigureAwait(false);
+        var result = await workAsync().ConfigureAwait(false);
+        var kept = (await FindAsync(lease.Run.CancellationToken).ConfigureAwait(false)).Except(earlier)
+            .ToLookup(leftover => leftover.Check, leftover => leftover.Item);
+        _itemsBefore = [.. _itemsBefore.Select(part => part with { Items = [.. part.Items, .. kept[part.Check]] })];
+        return result;
+    }
+
     public override Task RestoreAsync(TestEnd end) => lease.CleanUpAsync(end, "the removal of leftovers", RemoveOnRequestAsync);
 
     public override async Task EndAsync(TestEnd end)

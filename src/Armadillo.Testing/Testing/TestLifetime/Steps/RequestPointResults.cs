@@ -47,6 +47,11 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
                 // The test has probably failed because the error that it expected did not come.
                 run.WriteOutput($"The {point} was never hit. {point.ExplainMiss()}");
             }
+            else if (point is { WasMissed: false, Scope.Servers: [{ AdviceOnBypass: [_, ..] advice }, ..] })
+            {
+                // The hit may be that of the test's own check, while the code under test has gone around the point.
+                run.WriteOutput($"The {point} was hit. {advice}");
+            }
         }
     }
 

@@ -9,5 +9,5 @@ public sealed class DeclarationTests
 
     [Fact]
     public Task Coverage_changes_nothing_about_that_data() =>
-        DeclaredRun.CheckAsync("Xunit", TestPlatform.VSTest, collectsCoverage: true);
+        DeclaredRun.CheckAsync("Xunit", TestPlatform.VSTest, Assert.IsType<string>(AppContext.GetData("CoverageCollector")));
 }

@@ -6,9 +6,11 @@ public sealed class DeclaredRun(string framework, TestPlatform platform, IReadOn
 {
     public override TestPlatform Platform => platform;
 
-    public static async Task CheckAsync(string framework, TestPlatform platform, bool collectsCoverage = false)
+    public static async Task CheckAsync(string framework, TestPlatform platform, string? collectorPath = null)
     {
-        var run = new DeclaredRun(framework, platform, collectsCoverage ? ["--collect", "Code Coverage;Format=cobertura"] : []);
+        string[] arguments =
+            collectorPath is null ? [] : ["--collect", "Code Coverage;Format=cobertura", "--test-adapter-path", collectorPath];
+        var run = new DeclaredRun(framework, platform, arguments);
         try
         {
             await run.InitializeAsync();
@@ -17,7 +19,7 @@ public sealed class DeclaredRun(string framework, TestPlatform platform, IReadOn
             Assert.Contains(
                 "[assembly: AssemblyWideFixture(typeof(ShelfFixture))]", run["Undeclared.Uses_it"].Message, StringComparison.Ordinal);
             Assert.Empty(GetCommandLines(run.Root));
-            if (collectsCoverage)
+            if (collectorPath is not null)
             {
                 var report = Directory.GetFiles(run.Root, "*.cobertura.xml", SearchOption.AllDirectories)[0];
                 Assert.Contains("DeclaresPlays", await File.ReadAllTextAsync(report), StringComparison.Ordinal);

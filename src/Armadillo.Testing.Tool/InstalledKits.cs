@@ -11,12 +11,25 @@ internal static class InstalledKits
     public static IReadOnlyList<UpCommandAttribute> Find() =>
     [
         .. Directory.GetFiles(AppContext.BaseDirectory, "*.dll").Order(StringComparer.Ordinal).Where(UsesCore)
-            .SelectMany(path => Assembly.LoadFrom(path).GetCustomAttributes<UpCommandAttribute>()),
+            .SelectMany(ReadDeclarations),
     ];
 
     /// <summary>Lists words as text does: <c>single, agency or cluster</c>.</summary>
     public static string Join(IReadOnlyList<string> words, string conjunction) =>
         words.Count < 2 ? string.Concat(words) : $"{string.Join(", ", words.SkipLast(1))} {conjunction} {words[^1]}";
+
+    private static IEnumerable<UpCommandAttribute> ReadDeclarations(string path)
+    {
+        try
+        {
+            return Assembly.LoadFrom(path).GetCustomAttributes<UpCommandAttribute>();
+        }
+        catch (FileNotFoundException)
+        {
+            // It needs a framework that this command lacks, as the package for ASP.NET Core does.
+            return [];
+        }
+    }
 
     /// <summary>Reads the file only, because loading every assembly would take longer than most commands.</summary>
     private static bool UsesCore(string path)

@@ -101,7 +101,10 @@ internal sealed class InstanceAllocator(PortLeases ports)
     {
         var isLinked = spec.ObservesClients && spec.CanLinkClients(instance)
             && instance.Ports[0] is { Number: null, PreferredNumber: null };
-        if (!isLinked || instancePorts.Count == 0)
+
+        // An application gets the direct address, and tests must see the same one.
+        var isUsedByOthers = spec.Instances.SelectMany(other => other.References).Any(reference => reference.Server == instance.Name);
+        if (!isLinked || isUsedByOthers || instancePorts.Count == 0)
         {
             return instancePorts;
         }

@@ -81,7 +81,7 @@ internal static class TestDatabaseFactory
     /// <summary>Drivers ask <c>_system</c> whether a database exists. What others keep on a deployment is not ours to show.</summary>
     private static async Task AllowListingDatabasesAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
     {
-        if (topology.IsDeployment || !login.IsRequired)
+        if (!topology.Spec.AllowListingDatabases || topology.IsDeployment || !login.IsRequired)
         {
             return;
         }

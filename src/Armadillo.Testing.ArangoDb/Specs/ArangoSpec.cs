@@ -131,6 +131,12 @@ public abstract record ArangoSpec : ITopologySpec
     public string? Template { get; init; }
 
     /// <summary>
+    /// Whether the user of a fresh <see cref="TestDatabase"/> can enter <c>_system</c> to list the databases, as an application does that
+    /// checks for its own. The collections there stay closed. It does not apply to an existing deployment. Default: false.
+    /// </summary>
+    public bool AllowListingDatabases { get; init; }
+
+    /// <summary>
     /// Whether the data returns to the baseline after each test with exclusive access: documents, collections, indexes, users and
     /// permissions, or the keys of a standalone agency. An existing deployment is never reset. Default: yes with
     /// <see cref="Migrations"/>. Otherwise no, so documents stay for the next test, and a new database, collection or user is removed;

@@ -128,6 +128,15 @@ public sealed class PlainFixtureTests
     }
 
     [Fact]
+    public async Task By_default_the_user_of_a_fresh_database_cannot_list_the_databases()
+    {
+        await using var tests = new TestSeries<OneServer>(() => new());
+
+        await tests.RunFailingAsync<TestDatabase>(async database =>
+            Assert.Equal(HttpStatusCode.Unauthorized, (await database.HttpClient.GetAsync("/_api/database")).StatusCode));
+    }
+
+    [Fact]
     public async Task The_user_of_a_fresh_database_finds_it_in_the_list_and_cannot_read_shared_documents()
     {
         await using var tests = new TestSeries<Seeded>(() => new());
@@ -269,6 +278,8 @@ public sealed class PlainFixtureTests
 
     private sealed class Seeded : OneServer
     {
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { AllowListingDatabases = true };
+
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
             Server.CreateCollectionAsync("orders", cancellationToken: cancellationToken);
     }

@@ -29,9 +29,6 @@ internal sealed class WorkLocator(CallGraph calls, GuardSearch search, Lock sear
 
     /// <summary>The calls that lead to the work.</summary>
     private readonly List<CodeRange> _entrances = [];
-
-    /// <summary>The statement of each frame so far, because a seed sends thousands of requests from the same few stacks.</summary>
-    private readonly Dictionary<RunningMethod, CodeRange?> _statements = [];
     private bool _hasUnknownRange;
     private bool? _isSynchronous;
 
@@ -67,7 +64,7 @@ internal sealed class WorkLocator(CallGraph calls, GuardSearch search, Lock sear
 
         lock (searchLock)
         {
-            var statements = callers.Select(FindStatement).OfType<CodeRange>().ToList();
+            var statements = callers.Where(HasOwnCode).Select(frame => search.FindStatement(frame.Method, frame.Offset)).ToList();
             var outermost = statements.FindLastIndex(statement => _ranges.Exists(statement.Overlaps));
             if (outermost >= 0)
             {
@@ -94,16 +91,6 @@ internal sealed class WorkLocator(CallGraph calls, GuardSearch search, Lock sear
 
     private static bool PreparesCommand(MethodInfo method) =>
         method.ReturnType.IsAssignableTo(typeof(IDbCommand)) || method.ReturnType.IsAssignableTo(typeof(IDataParameter));
-
-    private CodeRange? FindStatement(RunningMethod frame)
-    {
-        if (!_statements.TryGetValue(frame, out var statement))
-        {
-            _statements[frame] = statement = HasOwnCode(frame) ? search.FindStatement(frame.Method, frame.Offset) : null;
-        }
-
-        return statement;
-    }
 
     /// <summary>An async method is on the stack twice until its first await, and only its state machine has the code.</summary>
     private bool HasOwnCode(RunningMethod frame) =>

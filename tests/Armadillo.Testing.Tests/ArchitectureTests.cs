@@ -10,7 +10,7 @@ public sealed partial class ArchitectureTests
     private static readonly string _sources = Path.GetFullPath(Path.Combine(GetThisFilePath(), "../../../src"));
 
     /// <summary>The layers of the core, from the bottom.</summary>
-    private static readonly string[] _layers = ["Platform", "Execution", "Planning", "Runtime", "Testing", "Sweeps"];
+    private static readonly string[] _layers = ["Platform", "Execution", "Traffic", "Planning", "Runtime", "Testing", "Sweeps"];
 
     [Fact]
     public void Adapters_and_kits_reference_the_core_only()

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Sweeps.Tests.CallSites;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
+using Armadillo.Testing.CallSites;
 
 namespace Armadillo.Testing.Sweeps.Tests.CallSites;
 

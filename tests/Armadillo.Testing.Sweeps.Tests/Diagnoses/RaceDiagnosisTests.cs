@@ -1,4 +1,5 @@
 using System.Reflection;
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.Sweeps.Diagnoses;
 using Armadillo.Testing.Sweeps.Tests.Verdicts;
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Sweeps;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Reflection;
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.Hosts;
 
 namespace Armadillo.Testing.Sweeps;

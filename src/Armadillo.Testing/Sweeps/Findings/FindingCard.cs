@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.Sweeps.Diagnoses;
 using Armadillo.Testing.Sweeps.Verdicts;

@@ -1,5 +1,6 @@
 using System.Text;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Idle;
 using Armadillo.Testing.Links;

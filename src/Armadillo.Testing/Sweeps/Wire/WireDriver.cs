@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.ContinuousIntegration;
 
 namespace Armadillo.Testing.Sweeps.Diagnoses;

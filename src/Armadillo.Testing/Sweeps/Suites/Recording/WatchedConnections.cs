@@ -1,3 +1,4 @@
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;

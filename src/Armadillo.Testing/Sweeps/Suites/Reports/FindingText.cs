@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.Testing.CallSites;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 

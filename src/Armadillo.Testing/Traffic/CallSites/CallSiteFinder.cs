@@ -1,6 +1,6 @@
 using Armadillo.Testing.ContinuousIntegration;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>Picks the sender and the handler from a chain of callers, which begins with the innermost.</summary>
 internal sealed class CallSiteFinder(SourceLines lines)
@@ -36,7 +36,7 @@ internal sealed class CallSiteFinder(SourceLines lines)
                 return index;
             }
 
-            if (frames[index].Method is { IsSweep: true } or { Owner: AssemblyOwner.Library, IsPipeline: true })
+            if (frames[index].Method is { IsObserver: true } or { Owner: AssemblyOwner.Library, IsPipeline: true })
             {
                 break;
             }

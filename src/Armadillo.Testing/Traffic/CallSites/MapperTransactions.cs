@@ -4,7 +4,7 @@ using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Protocols;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>Knows from the events of EF Core which line ends a transaction, because some drivers do not trace that.</summary>
 internal sealed class MapperTransactions : IDisposable

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using Armadillo.Testing.ContinuousIntegration;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>Where the application's own code was when it sent a request.</summary>
 /// <param name="Sender">The line that has called the driver or the mapper; the handler's when only that is known.</param>

@@ -3,7 +3,7 @@ using System.Diagnostics.Tracing;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Links;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>
 /// Knows which lines are waiting for an <see cref="HttpClient"/>. It listens to events, because an activity would add the header

@@ -5,7 +5,7 @@ using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
 using Armadillo.Testing.ContinuousIntegration;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>What the symbols say about a frame.</summary>
 /// <param name="Location">The statement that has begun last; null when it is not known.</param>

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Reflection;
 using Armadillo.Testing.Callbacks;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>Returns the callers of the running code, including those that an await has taken off the stack.</summary>
 /// <remarks>
@@ -25,11 +25,11 @@ internal sealed class CallerChains : IDisposable
     public CallFrame[] Take()
     {
         var stack = ReadStack();
-        var frames = stack.SkipWhile(frame => frame.Method.IsSweep || frame.Method.IsHookBoundary)
+        var frames = stack.SkipWhile(frame => frame.Method.IsObserver || frame.Method.IsHookBoundary)
             .TakeWhile(frame => !frame.Method.IsScheduling).ToArray();
-        if (Array.FindIndex(frames, frame => frame.Method.IsSweep) is var sweep and >= 0)
+        if (Array.FindIndex(frames, frame => frame.Method.IsObserver) is var observer and >= 0)
         {
-            frames = frames[..(sweep + 1)];
+            frames = frames[..(observer + 1)];
         }
 
         var depth = stack.Count(frame => frame.Method.IsAsync);

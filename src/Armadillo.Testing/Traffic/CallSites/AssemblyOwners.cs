@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>Whose code an assembly has.</summary>
 internal enum AssemblyOwner

@@ -1,7 +1,7 @@
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>The code that sends a request to a server.</summary>
 /// <param name="Site">Its lines; null when they are not known.</param>

@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Callbacks;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>A method on a stack, and how far it has run.</summary>
 /// <param name="Method">The method.</param>
@@ -20,6 +20,9 @@ internal sealed class StackMethod
     private static readonly string[] _wrappers =
         ["System.", "Castle.", "Dapper.", "Polly.", "Microsoft.AspNetCore.Identity.", "Microsoft.Extensions.Caching."];
 
+    private static readonly string[] _observers =
+        ["Armadillo.Testing.CallSites", "Armadillo.Testing.Recordings", "Armadillo.Testing.Sweeps"];
+
     private static readonly string[] _pipelines = ["Microsoft.AspNetCore.", "MediatR."];
     private static readonly string[] _nextSteps = ["RequestDelegate", "EndpointFilterDelegate", "ActionExecutionDelegate"];
     private static readonly string[] _handlerMethods = ["Handle", "HandleAsync", "Consume", "ConsumeAsync", "Execute", "ExecuteAsync"];
@@ -36,7 +39,7 @@ internal sealed class StackMethod
         IsAsync = method.Name == nameof(IAsyncStateMachine.MoveNext) && type.IsAssignableTo(typeof(IAsyncStateMachine));
         IsScheduling = type.Assembly == typeof(Task).Assembly && IsSchedulingCode(method, type);
         IsHookBoundary = (type.DeclaringType ?? type) == typeof(HookBoundary);
-        IsSweep = owner == AssemblyOwner.Testing && $"{type.Namespace}".StartsWith(typeof(CallSite).Namespace!, StringComparison.Ordinal);
+        IsObserver = owner == AssemblyOwner.Testing && StartsWithAny($"{type.Namespace}", _observers);
 
         var name = IsAsync ? type.Name : method.Name;
         IsLambda = name.Contains(">b__", StringComparison.Ordinal);
@@ -80,8 +83,8 @@ internal sealed class StackMethod
     /// <summary>Whether it runs continuations or callbacks. The frames beyond it have completed something, and are no callers.</summary>
     public bool IsScheduling { get; }
 
-    /// <summary>Whether it belongs to a sweep, whose own reads are not the work of the test that awaits it.</summary>
-    public bool IsSweep { get; }
+    /// <summary>Whether it belongs to a sweep or a recording, whose own reads are not the work of the test that awaits it.</summary>
+    public bool IsObserver { get; }
 
     /// <summary>Whether it only passes a call on to a listener.</summary>
     public bool IsHookBoundary { get; }

@@ -5,7 +5,7 @@ using System.Runtime.ExceptionServices;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Protocols;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>Knows from the activities of drivers which line uses each of their connections.</summary>
 internal sealed class DriverCommands : IDisposable

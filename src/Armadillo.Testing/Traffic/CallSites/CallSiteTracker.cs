@@ -3,7 +3,7 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
 
-namespace Armadillo.Testing.Sweeps;
+namespace Armadillo.Testing.CallSites;
 
 /// <summary>Ties the requests on the links to the lines in the test process that have sent them, until it is disposed.</summary>
 /// <param name="findsLines">False when it only matters for which HTTP request they were sent.</param>
@@ -52,7 +52,7 @@ internal sealed class CallSiteTracker(bool findsLines = true) : IDisposable
     /// <returns>Null when the lines are not known.</returns>
     public CallSite? Find(WireExchange exchange) => _noted.TryGetValue(exchange, out var sender) ? sender.Value.Site : null;
 
-    /// <inheritdoc cref="WireRequest.HttpRequest"/>
+    /// <summary>Returns the <see cref="Sender.HttpRequest"/> of a request that was noted.</summary>
     public long? FindHttpRequest(WireExchange exchange) => _noted.TryGetValue(exchange, out var sender) ? sender.Value.HttpRequest : null;
 
     public void Dispose()

@@ -64,6 +64,8 @@
       href: data/inference.md
     - name: Sharing
       href: data/sharing.md
+    - name: Recording requests
+      href: data/recording-requests.md
 - name: Faults and failures
   expanded: true
   items:

@@ -40,6 +40,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["link-latency"] = ("requests, connections and a stream through a link against the direct way", LinkLatency.RunAsync),
     ["observed-link"] = ("queries through a link that reads the protocol against the direct way", ObservedLink.RunAsync),
     ["unmatched-point"] = ("queries through such a link with and without a point that does not select them", UnmatchedPoint.RunAsync),
+    ["recording"] = ("queries through such a link with and without a recording, and its memory", RecordingCost.RunAsync),
     ["emulator-start"] = ("the emulator's roles against a bare web server: spawn to first 200, memory", EmulatorStart.RunAsync),
     ["aql-scaling"] = ("the emulator's COLLECT and traversal on ten times the data", AqlScaling.RunAsync),
     ["postgres-start"] = ("PostgreSQL from the cache to the first query of a migrated database", PostgresStart.RunAsync),

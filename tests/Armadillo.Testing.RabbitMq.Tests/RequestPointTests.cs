@@ -49,6 +49,29 @@ public sealed class RequestPointTests(TestVirtualHost host) : IClassFixture<Obse
         await publish;
     }
 
+    [Fact]
+    public async Task A_recording_has_publishes_reads_and_acknowledgements_with_their_transactions()
+    {
+        await using var connection = await ConnectAsync();
+        await using var channel = await connection.CreateChannelAsync();
+        await channel.DeclareAsync("orders");
+
+        var sent = await host.RecordRequestsAsync(async () =>
+        {
+            await channel.SendAsync("orders", "tea");
+            await channel.TxSelectAsync();
+            await channel.SendAsync("orders", "coffee");
+            await channel.TxCommitAsync();
+            var message = await channel.BasicGetAsync("orders", autoAck: false);
+            await channel.BasicAckAsync(message!.DeliveryTag, multiple: false);
+            await channel.TxRollbackAsync();
+        });
+
+        Assert.Equal(["publish orders", "publish orders", "commit", "get orders", "ack", "rollback"], sent.Select(entry => entry.Text));
+        Assert.Equal([null, 1, 1, 2, 2, 2], sent.Select(entry => entry.Transaction));
+        Assert.Same(sent[1], Assert.Single(sent.Where(Requests.Writing("orders").And(Requests.Containing("coffee")))));
+    }
+
     private Task<IConnection> ConnectAsync() =>
         new ConnectionFactory { Uri = new Uri(host.ConnectionString), AutomaticRecoveryEnabled = false }.CreateConnectionAsync();
 }

@@ -20,6 +20,16 @@ public sealed class ProcessRequestPointTests(BusyShop shop, TestDatabase databas
     }
 
     [Fact]
+    public async Task A_recording_has_the_statements_of_the_process_and_not_the_call_to_it()
+    {
+        var sent = await shop.RecordRequestsAsync(() => shop["twin"].HttpClient.PostAsync("/save", CancellationToken.None));
+
+        Assert.Single(sent.Where(Requests.Writing("orders")));
+        Assert.Empty(sent.Where(Requests.Http("POST", "/save")));
+        Assert.True(sent.MayIncludeBackgroundWork);
+    }
+
+    [Fact]
     public async Task A_retry_after_a_lost_commit_stores_the_order_twice()
     {
         await shop["db"].FailurePoints.SetAsync(Requests.Commit, Fail.LoseResponse.Once());

@@ -105,7 +105,7 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
 
     public async Task<AgencyAttempt> SendAsync(string route, JsonNode body, CancellationToken cancellationToken)
     {
-        if (!IsForTests || !agents.Any(agent => agent.Instance.HasRequestFailurePoints()))
+        if (!IsForTests || agents.All(agent => agent.Instance.FindFailurePointLink() is null))
         {
             return await SendDirectlyAsync(route, body, cancellationToken).ConfigureAwait(false);
         }

@@ -5,6 +5,7 @@ using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -12,7 +13,7 @@ namespace Armadillo.Testing.ArangoDb;
 /// A database with a user who has full access to it. A test class that asks for one in its constructor gets a fresh, migrated database
 /// for each test. Tests that ask for nothing else of the topology run in parallel on it.
 /// </summary>
-public sealed class TestDatabase
+public sealed class TestDatabase : IRecordableResource
 {
     private readonly DatabaseLogin _login;
     private readonly Lazy<HttpClient> _client;
@@ -61,6 +62,10 @@ public sealed class TestDatabase
     /// test class asks for <see cref="IFailurePoints"/>.
     /// </summary>
     public FailurePointSet FailurePoints => field ??= Servers.GetFailurePoints(Name);
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => Servers;
+
+    string IRecordableResource.RecordedDatabase => Name;
 
     /// <summary>The servers behind the endpoints; none for a database that only the library uses.</summary>
     internal IReadOnlyList<Instance> Servers { get; init; } = [];

@@ -2,12 +2,13 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Servers;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>One server of a running topology: how to connect to it, requests with superuser rights, and operations on its process.</summary>
 [ExclusiveAccess]
-public sealed partial class ArangoServer
+public sealed partial class ArangoServer : IRecordableResource
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
     private static readonly Dictionary<string, string> _noHeaders = [];
@@ -25,6 +26,8 @@ public sealed partial class ArangoServer
 
     /// <summary>The process with its state, log and directories.</summary>
     public Instance Instance { get; }
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => [Instance];
 
     /// <summary>Whether it belongs to a running deployment, which others may change at any time.</summary>
     internal bool IsExternal => Arangod.Address is not null;

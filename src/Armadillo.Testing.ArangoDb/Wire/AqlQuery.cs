@@ -63,7 +63,12 @@ internal sealed class AqlQuery
     public RequestStatement Read()
     {
         var text = Bind(bindsDocuments: true);
-        return Read(text) with { Source = Text, Values = text.ListValues(new TokenSpan(0, text.Count)) };
+        return Read(text) with
+        {
+            Source = Text,
+            Shape = AqlShape.Write(Bind(bindsDocuments: false)),
+            Values = text.ListValues(new TokenSpan(0, text.Count)),
+        };
     }
 
     private static RequestStatement Read(AqlText text)

@@ -17,7 +17,7 @@ internal sealed class ArangoProtocol : HttpWireProtocol
             return DescribeBatch(call);
         }
 
-        // The headers are read only for a sweep or a failure point, and one of them names the transaction.
+        // The headers are read only for a sweep, a failure point or a recording, and one of them names the transaction.
         if (request.Headers.Count == 0)
         {
             return request;
@@ -49,7 +49,7 @@ internal sealed class ArangoProtocol : HttpWireProtocol
     {
         Text = call.Text,
         TransactionId = call.TransactionId,
-        ReadStatements = static () => [new RequestStatement(StatementOperation.Read)],
+        ReadStatements = static () => [new RequestStatement(StatementOperation.Read) { ContinuesCursor = true }],
     };
 
     private static RequestFootprint CreateFootprint(IReadOnlyList<TableAccess> accesses)
@@ -104,6 +104,7 @@ internal sealed class ArangoProtocol : HttpWireProtocol
             Content = call.Request.Content,
             Headers = call.Request.Headers,
             IsJob = call.IsJob,
+            HasDocuments = call.Route[0] == "document" && call.IsOn("silent") != true,
             ReadStatements = documents.Read,
         };
     }

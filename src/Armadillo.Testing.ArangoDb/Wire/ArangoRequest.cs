@@ -18,6 +18,9 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
     /// <summary>Whether it is a query whose response counts what it has read or written.</summary>
     public bool IsCounted { get; init; }
 
+    /// <summary>Whether its response has one document, or an array with a document or an error for each of a batch.</summary>
+    public bool HasDocuments { get; init; }
+
     /// <summary>Returns the object in a body; null for anything else, such as VelocyPack or compressed data.</summary>
     public static JsonElement? ParseObject(string? body) => Parse(body) is { ValueKind: JsonValueKind.Object } json ? json : null;
 
@@ -52,15 +55,19 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
     {
         if (status >= 400)
         {
-            var code = ToNumber(Find(ParseObject(body), "errorNum")) ?? status;
-            var error = string.Create(CultureInfo.InvariantCulture, $"error {code}");
-            return new ProtocolResponse(error) { HasEffect = MayHaveEffect };
+            var code = (ToNumber(Find(ParseObject(body), "errorNum")) ?? status).ToString(CultureInfo.InvariantCulture);
+            return new ProtocolResponse($"error {code}") { ErrorCode = code, HasEffect = MayHaveEffect };
         }
 
         if (IsBegin)
         {
             var id = Find(ParseObject(body), "result", "id")?.ToString();
-            return new ProtocolResponse(status.ToString(CultureInfo.InvariantCulture)) { TransactionId = id };
+            return new ProtocolResponse(status.ToString(CultureInfo.InvariantCulture)) { Number = status, TransactionId = id };
+        }
+
+        if (HasDocuments && !IsJob && status < 300)
+        {
+            return DescribeDocuments(status, Parse(body));
         }
 
         if (!IsCounted || CountDocuments(ParseObject(body)) is not { } count)
@@ -69,11 +76,34 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
         }
 
         var text = count == 1 ? "1 document" : string.Create(CultureInfo.InvariantCulture, $"{count} documents");
-        return new ProtocolResponse(text) { HasEffect = MayHaveEffect };
+        return new ProtocolResponse(text) { RowCount = count, HasEffect = MayHaveEffect };
     }
 
     private static long? ToNumber(JsonElement? json) =>
         json is { ValueKind: JsonValueKind.Number } value && value.TryGetInt64(out var number) ? number : null;
+
+    /// <summary>A batch succeeds as a request even if some of its documents fail, so only the outcome of its statement says so.</summary>
+    private ProtocolResponse DescribeDocuments(int status, JsonElement? body)
+    {
+        var outcome = StatementOutcome.Uncounted;
+        if (body is { ValueKind: JsonValueKind.Array } batch)
+        {
+            var codes = batch.EnumerateArray().Where(item => Find(item, "_id") is null).Select(item => ToNumber(Find(item, "errorNum")));
+            var count = batch.EnumerateArray().Count(item => Find(item, "_id") is not null);
+            outcome = new StatementOutcome(codes.FirstOrDefault()?.ToString(CultureInfo.InvariantCulture), count);
+        }
+        else if (Find(body, "_id") is not null)
+        {
+            outcome = outcome with { RowCount = 1 };
+        }
+
+        return new ProtocolResponse(status.ToString(CultureInfo.InvariantCulture))
+        {
+            Number = status,
+            StatementOutcomes = [outcome],
+            HasEffect = MayHaveEffect,
+        };
+    }
 
     /// <summary>A streaming query goes on, and may write, until its last batch.</summary>
     private long? CountDocuments(JsonElement? cursor)

@@ -44,6 +44,7 @@ internal sealed class DocumentCall(ApiCall call, TableAccessKind kind, string co
         return new RequestStatement(kind == TableAccessKind.Read ? StatementOperation.Read : StatementOperation.Write)
         {
             Source = call.Text,
+            Shape = key is null ? null : GetShapeWithKey(),
             Tables = [key is null ? access : DocumentAccess.WithKey(access, key)],
 
             // A graph also checks and removes the elements that one refers to, and a number is the id of a collection.
@@ -84,6 +85,12 @@ internal sealed class DocumentCall(ApiCall call, TableAccessKind kind, string co
 
         access = WithRevisionCheck(access, hasRevision: members.ContainsKey(DocumentAccess.Revision));
         return outline with { Tables = [access], Values = [.. outline.Values, .. body.ListValues(document)] };
+    }
+
+    private string GetShapeWithKey()
+    {
+        var database = call.Path.StartsWith("/_db/", StringComparison.Ordinal) ? "/_db/*" : "";
+        return $"{call.Method} {database}/_api/{string.Join('/', call.Route[..^1].Select(RequestNames.Generalize))}/*";
     }
 
     private bool Overwrites() => call.Options["overwriteMode"] is { } mode ? mode is "update" or "replace" : call.IsOn("overwrite") == true;

@@ -6,6 +6,7 @@ using Armadillo.Testing.MariaDb.Idle;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Wire;
 using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.MariaDb;
 
@@ -16,7 +17,7 @@ namespace Armadillo.Testing.MariaDb;
 /// needs <c>userstat</c> and the plugin <c>metadata_lock_info</c>, which the kit turns on.
 /// </remarks>
 [ExclusiveAccess]
-public sealed class MariaDbServer
+public sealed class MariaDbServer : IRecordableResource
 {
     private readonly ServerContext _context;
     private readonly TestDatabases _databases;
@@ -30,6 +31,8 @@ public sealed class MariaDbServer
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
     public Instance Instance => _context.Instance;
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => [Instance];
 
     /// <summary>The connection string of the main database, for MySqlConnector and MySql.Data.</summary>
     public string ConnectionString => Instance.Access["connectionString"];

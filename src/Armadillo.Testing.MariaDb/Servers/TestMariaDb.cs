@@ -1,5 +1,6 @@
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.MariaDb;
 
@@ -18,7 +19,7 @@ namespace Armadillo.Testing.MariaDb;
 /// </remarks>
 /// <param name="Name">The name of the database.</param>
 /// <param name="ConnectionString">The connection string for MySqlConnector and MySql.Data.</param>
-public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncDisposable
+public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncDisposable, IRecordableResource
 {
     private readonly Instance? _server;
     private Func<Task>? _dropAsync;
@@ -31,6 +32,10 @@ public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncD
     /// The fixture needs <c>[ObserveConnections]</c>.
     /// </summary>
     public FailurePointSet FailurePoints => KitServerExtensions.GetFailurePoints(_server is null ? [] : [_server], Name);
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => _server is null ? [] : [_server];
+
+    string IRecordableResource.RecordedDatabase => Name;
 
     /// <summary>
     /// Closes the connections to the database and drops it. The library calls this for a database that it injected into a test class.

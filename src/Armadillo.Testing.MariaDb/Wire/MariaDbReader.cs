@@ -32,7 +32,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
 
     private readonly PacketScanner _requests = new();
     private readonly PacketScanner _responses = new();
-    private readonly SqlConversation _sql = new(hasBackslashEscapes: true);
+    private readonly SqlConversation _sql = new(hasBackslashEscapes: true) { ReportsStatements = true };
     private readonly StatementTexts<uint> _statements = new();
     private readonly Dictionary<uint, BoundValues> _parameters = [];
     private uint? _capabilities;
@@ -75,6 +75,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
 
         var payload = _requests.Payload;
         _sql.NeedsDetails = NeedsDetails;
+        _sql.NeedsFootprints = NeedsFootprints;
         if (_capabilities is null)
         {
             _capabilities = ReadCapabilities(payload);
@@ -293,9 +294,10 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
             return null;
         }
 
+        var errorCode = code.ToString(CultureInfo.InvariantCulture);
         if (request is PrepareRequest or CommandRequest { Reset: null })
         {
-            return new ProtocolResponse("error") { IsInTransaction = IsInTransaction };
+            return new ProtocolResponse("error") { ErrorCode = errorCode, IsInTransaction = IsInTransaction };
         }
 
         // An error has no status. It leaves the transaction open, unless the server has resolved a deadlock with it.
@@ -305,7 +307,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
             _sql.SetRolledBack();
         }
 
-        _sql.SetError(code.ToString(CultureInfo.InvariantCulture));
+        _sql.SetError(errorCode);
         return _sql.EndResponse((request as CommandRequest)?.Reset ?? request, IsInTransaction);
     }
 
@@ -384,6 +386,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     private ProtocolResponse? EndResult(int status, ProtocolRequest request)
     {
         _part = Part.Start;
+        _sql.EndStatement(isCounted: (status & CursorStatus) == 0);
         IsInTransaction = (status & InTransactionStatus) != 0;
         _sql.IsAutocommit = (status & AutocommitStatus) != 0;
         return (status & MoreResultsStatus) != 0 ? null : _sql.EndResponse(request, IsInTransaction);

@@ -3,6 +3,7 @@ using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.FailurePoints;
 using Armadillo.Testing.MongoDb.Protocol;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.MongoDb;
 
@@ -22,7 +23,7 @@ namespace Armadillo.Testing.MongoDb;
 /// </list>
 /// </remarks>
 [ExclusiveAccess]
-public sealed class MongoDbServer
+public sealed class MongoDbServer : IRecordableResource
 {
     private const int StepDownSeconds = 20;
 
@@ -45,6 +46,8 @@ public sealed class MongoDbServer
 
     /// <summary>The first member, which is the only one of a single server.</summary>
     public Instance Instance => Members[0];
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => Members;
 
     /// <summary>The connection string for any driver, with all members and the database of the spec.</summary>
     public string ConnectionString => Instance.Access["connectionString"];
@@ -92,7 +95,7 @@ public sealed class MongoDbServer
     internal TestMongoDb CreateDatabase()
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"armadillo_test_{Interlocked.Increment(ref _databaseCount)}");
-        return new TestMongoDb(name, MongoUrl.WithDatabase(ConnectionString, name), Members.GetFailurePoints(name));
+        return new TestMongoDb(name, MongoUrl.WithDatabase(ConnectionString, name), Members);
     }
 
     /// <summary>Repeated, because an election may interrupt it.</summary>

@@ -1,12 +1,21 @@
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.MongoDb;
 
 /// <summary>An empty database that belongs to one test. Tests that ask for one run in parallel on the same server.</summary>
-public sealed class TestMongoDb
+public sealed class TestMongoDb : IRecordableResource
 {
-    internal TestMongoDb(string name, string connectionString, FailurePointSet failurePoints) =>
-        (Name, ConnectionString, FailurePoints) = (name, connectionString, failurePoints);
+    private readonly IReadOnlyList<Instance> _members;
+
+    internal TestMongoDb(string name, string connectionString, IReadOnlyList<Instance> members)
+    {
+        Name = name;
+        ConnectionString = connectionString;
+        FailurePoints = members.GetFailurePoints(name);
+        _members = members;
+    }
 
     /// <summary>The name of the database, for <c>GetDatabase</c>.</summary>
     public string Name { get; }
@@ -19,4 +28,8 @@ public sealed class TestMongoDb
     /// run in parallel. The fixture needs <c>[ObserveConnections]</c>.
     /// </summary>
     public FailurePointSet FailurePoints { get; }
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => _members;
+
+    string IRecordableResource.RecordedDatabase => Name;
 }

@@ -18,7 +18,11 @@ internal static class CommandStatements
     {
         var command = sections is null ? null : CommandSections.Read(sections, maxDocuments: int.MaxValue);
         var accessKind = GetAccessKind(name, kind, command);
-        var statement = new RequestStatement(GetOperation(name, kind, accessKind));
+        var statement = new RequestStatement(GetOperation(name, kind, accessKind))
+        {
+            Shape = $"{name} {RequestNames.Generalize(collection ?? "")}".TrimEnd(),
+            ContinuesCursor = name == "getMore",
+        };
         if (accessKind is { } known && collection is not null)
         {
             // An aggregation may use further collections.
@@ -75,10 +79,21 @@ internal static class CommandStatements
         return statement with
         {
             Source = string.Join(' ', parts.Select(part => part.Value.ToJson(_json)).Prepend(name)),
+            Shape = string.Join(' ', parts.Select(part => GetShape(part.Value)).Distinct().Prepend(statement.Shape)),
             Tables = [.. statement.Tables.Select(access => WithDetails(access, parts))],
             Values = values,
         };
     }
+
+    /// <summary>The names of fields may be data, and the length of an array always is.</summary>
+    private static string GetShape(BsonValue value) => value switch
+    {
+        BsonDocument { ElementCount: 0 } => "{}",
+        BsonDocument document =>
+            $"{{ {string.Join(", ", document.Select(field => $"{RequestNames.Generalize(field.Name)}: {GetShape(field.Value)}"))} }}",
+        BsonArray array => $"[{string.Join(", ", array.Select(GetShape).Distinct())}]",
+        _ => "?",
+    };
 
     private static TableAccess WithDetails(TableAccess access, List<BsonElement> parts)
     {

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Globalization;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Injection;
 
@@ -147,18 +146,6 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
         return _readCommands.Contains(command);
     }
 
-    /// <summary>Returns how many documents a command has changed; null when its response does not say so.</summary>
-    private static long? CountChanges(OrderedDictionary<string, object> fields)
-    {
-        if (fields.GetValueOrDefault("lastErrorObject") is byte[] outcome)
-        {
-            return BsonFields.Read(outcome).GetValueOrDefault("n") as long?;
-        }
-
-        var name = fields.ContainsKey("nModified") && !fields.ContainsKey("upserted") ? "nModified" : "n";
-        return fields.ContainsKey("nInserted") ? null : fields.GetValueOrDefault(name) as long?;
-    }
-
     /// <summary>Returns whether a response proves that a command has neither created nor dropped a collection or an index.</summary>
     private static bool KeepsSchema(MongoRequest request, OrderedDictionary<string, object> fields)
     {
@@ -174,31 +161,6 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
 
         return fields.GetValueOrDefault("numIndexesBefore") is long before && fields.GetValueOrDefault("numIndexesAfter") is long after
             && before == after && fields.GetValueOrDefault("createdCollectionAutomatically") is not 1L;
-    }
-
-    private static string Describe(OrderedDictionary<string, object> fields, long? count)
-    {
-        if (fields.GetValueOrDefault("writeErrors") is byte[] errors && BsonFields.Read(errors).GetValueOrDefault("0") is byte[] first)
-        {
-            fields = BsonFields.Read(first);
-        }
-
-        if (fields.GetValueOrDefault("code") is long code)
-        {
-            return string.Create(CultureInfo.InvariantCulture, $"error {code}");
-        }
-
-        if (fields.GetValueOrDefault("cursor") is byte[] cursor && BsonFields.Read(cursor).GetValueOrDefault("firstBatch") is byte[] batch)
-        {
-            count = BsonFields.Read(batch).Count;
-        }
-
-        return count switch
-        {
-            null => "ok",
-            1 => "1 document",
-            _ => string.Create(CultureInfo.InvariantCulture, $"{count} documents"),
-        };
     }
 
     /// <summary>Returns null for a command that may use other collections than the one that it names.</summary>
@@ -285,6 +247,8 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
             Text = $"{name} {text.Text}".TrimEnd(),
             Pattern = $"{name} {text.Shape}".TrimEnd(),
             Transaction = transaction,
+            TransactionKey = transaction,
+            IsOrdered = fields.GetValueOrDefault("ordered") is not 0L,
             TransactionRole = role,
             Footprint = GetFootprint(command, target, kind, takesSnapshot: fields.ContainsKey("startTransaction")),
             MayHaveEffect = mayHaveEffect,
@@ -301,7 +265,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
     private ProtocolResponse CreateResponse(MongoRequest request, OrderedDictionary<string, object> fields)
     {
         _connectionId ??= fields.GetValueOrDefault("connectionId") as long?;
-        var count = request.Kind == RequestKind.Write ? CountChanges(fields) : null;
+        var count = request.Kind == RequestKind.Write ? CommandResponses.CountChanges(fields) : null;
         var hasChanged = request.Kind == RequestKind.Write && count != 0 && !KeepsSchema(request, fields);
         if (hasChanged && request.Transaction is { } transaction && !request.Name.StartsWith("commitTransaction", StringComparison.Ordinal))
         {
@@ -310,14 +274,24 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
         }
 
         // Since MongoDB 7, it is no error to drop a collection that does not exist.
-        var text = Describe(fields, count);
-        var isMissing = text == "ok" && request.Name.Split(' ')[0] == "drop" && !fields.ContainsKey("nIndexesWas");
-        return new ProtocolResponse(isMissing ? "no such collection" : text) { HasEffect = request.MayHaveEffect && hasChanged };
+        var response = CommandResponses.Read(fields, count, _responses.IsTruncated);
+        var isMissing = response.ErrorCode is null && request.Name.Split(' ')[0] == "drop" && !fields.ContainsKey("nIndexesWas");
+        return response with
+        {
+            Text = isMissing ? "no such collection" : response.Text,
+            HasEffect = request.MayHaveEffect && hasChanged,
+            StatementOutcomes = NeedsDetails && !_responses.IsTruncated
+                ? CommandResponses.ReadBatch(fields, request, request.IsOrdered)
+                : [],
+        };
     }
 
     private sealed class MongoRequest(RequestKind kind, string name) : ProtocolRequest(kind, name)
     {
         public required int Id { get; init; }
+
+        /// <summary>Whether the server stops a batch at its first error.</summary>
+        public bool IsOrdered { get; init; }
 
         public MongoProtocol.MongoTransaction? Transaction { get; init; }
     }

@@ -1,12 +1,13 @@
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Recordings;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres;
 
 /// <summary>A database and the user that owns it.</summary>
-public class PostgresDatabase
+public class PostgresDatabase : IRecordableResource
 {
     private readonly Lazy<NpgsqlDataSource> _dataSource;
     private readonly int? _pooledPort;
@@ -113,6 +114,17 @@ public class PostgresDatabase
 
     /// <summary>The server that has it; null for a database that only the library uses.</summary>
     internal Instance? Server { get; init; }
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => Server is null ? [] : [Server, .. Replication.Instances];
+
+    string IRecordableResource.RecordedDatabase
+    {
+        get
+        {
+            ApplicationTopology?.ThrowIfShared($"A recording of database {Name}");
+            return Name;
+        }
+    }
 
     /// <summary>This database on each replica of the server, where it is read-only. Empty without replicas.</summary>
     public IReadOnlyList<PostgresDatabase> Replicas { get; private set; } = [];

@@ -3,6 +3,7 @@ using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Pooling;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Replication;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.Postgres;
 
@@ -22,7 +23,7 @@ namespace Armadillo.Testing.Postgres;
 /// </para>
 /// </remarks>
 [ExclusiveAccess]
-public sealed class PostgresServer : IAsyncDisposable
+public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
 {
     /// <summary>The databases from <see cref="CreateDatabaseAsync"/> with the test or other code that asked for each.</summary>
     private readonly List<(TestDatabase Database, string? Test, ResourceOwner? Owner)> _createdDatabases = [];
@@ -56,6 +57,8 @@ public sealed class PostgresServer : IAsyncDisposable
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
     public Instance Instance { get; }
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => [Instance, .. Replicas.Select(replica => replica.Instance)];
 
     /// <summary>The process of PgBouncer, or <see langword="null"/> when none runs.</summary>
     public Instance? PgBouncer { get; }

@@ -21,7 +21,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
 
     private readonly ByteScanner _requests = new();
     private readonly ByteScanner _responses = new();
-    private readonly SqlConversation _sql = new(hasBackslashEscapes: false);
+    private readonly SqlConversation _sql = new(hasBackslashEscapes: false) { ReportsStatements = true };
     private readonly StatementTexts<string> _statements = new();
     private readonly StatementTexts<string> _portals = new();
 
@@ -65,6 +65,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
         }
 
         _sql.NeedsDetails = NeedsDetails;
+        _sql.NeedsFootprints = NeedsFootprints;
         while (_requests.TryReadMessage(ref data, HeaderLength, GetLength))
         {
             if (ReadClientMessage((char)_requests.Kept[0], _requests.Kept[HeaderLength..]) is { } request)
@@ -239,8 +240,14 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
                 _sql.SessionId = BinaryPrimitives.ReadInt32BigEndian(body);
                 break;
             case 'C':
-                ReadCommandTag(TakeString(ref body, out _).Split(' '));
+                var tag = TakeString(ref body, out _);
+                ReadCommandTag(tag.Split(' '));
+                _sql.EndStatement(isCounted: tag is [.., >= '0' and <= '9']);
                 _isDuplicate = false;
+                break;
+            case 's':
+                // The portal has reached the number of rows that the client has asked for.
+                _sql.EndStatement(isCounted: false);
                 break;
             case 'N':
                 _isDuplicate |= ReportsDuplicate(body);

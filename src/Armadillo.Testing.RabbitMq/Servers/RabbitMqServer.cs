@@ -2,6 +2,7 @@ using System.Globalization;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Existing;
 using Armadillo.Testing.RabbitMq.Protocol;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.RabbitMq;
 
@@ -26,7 +27,7 @@ namespace Armadillo.Testing.RabbitMq;
 /// </list>
 /// </remarks>
 [ExclusiveAccess]
-public sealed class RabbitMqServer : IDisposable
+public sealed class RabbitMqServer : IDisposable, IRecordableResource
 {
     /// <summary>Null when this library has started the server.</summary>
     private readonly RabbitMqLease? _lease;
@@ -44,6 +45,8 @@ public sealed class RabbitMqServer : IDisposable
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
     public Instance Instance { get; }
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => [Instance];
 
     /// <summary>The address for <c>ConnectionFactory.Uri</c>, with user, password and the default virtual host.</summary>
     public string ConnectionString => Instance.Access["connectionString"];

@@ -1,5 +1,6 @@
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.RabbitMq;
 
@@ -7,7 +8,7 @@ namespace Armadillo.Testing.RabbitMq;
 /// A virtual host that belongs to one test, with separate exchanges, queues and messages. Tests that ask for one run in parallel on the
 /// same server.
 /// </summary>
-public sealed class TestVirtualHost
+public sealed class TestVirtualHost : IRecordableResource
 {
     private readonly RabbitMqServer _server;
 
@@ -24,6 +25,10 @@ public sealed class TestVirtualHost
     /// them still run in parallel. The fixture needs <c>[ObserveConnections]</c>.
     /// </summary>
     public FailurePointSet FailurePoints => field ??= KitServerExtensions.GetFailurePoints([_server.Instance], Name);
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => [_server.Instance];
+
+    string IRecordableResource.RecordedDatabase => Name;
 
     /// <summary>Returns the number of messages in each queue, by the name of the queue.</summary>
     public Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(CancellationToken cancellationToken = default) =>

@@ -73,8 +73,8 @@ internal sealed class AmqpChannel
         }
     }
 
-    /// <returns>The effect of an acknowledgement or a rejection; null when it waits for a commit.</returns>
-    public ProtocolRequest? Settle(string name, long number, bool isMultiple)
+    /// <returns>The effect of an acknowledgement or a rejection.</returns>
+    public ProtocolRequest Settle(string name, long number, bool isMultiple)
     {
         _deliveries.Remove(number, out var queue);
         if (isMultiple)
@@ -96,8 +96,7 @@ internal sealed class AmqpChannel
         });
     }
 
-    /// <returns>The effect; null when it waits for a commit.</returns>
-    public ProtocolRequest? EndPublish()
+    public ProtocolRequest EndPublish()
     {
         var route = Route;
         return Apply(new ProtocolRequest(RequestKind.Write, Publish)
@@ -113,12 +112,30 @@ internal sealed class AmqpChannel
 
     public void BeginTransaction() => (_uncommitted, _uncommittedMessages) = ([], null);
 
-    /// <returns>Null when there is nothing to commit.</returns>
-    public ProtocolRequest? Commit()
+    public ProtocolRequest Rollback()
+    {
+        var request = WithoutEffect(new ProtocolRequest(RequestKind.Session, "rollback") { ReadStatements = AmqpStatements.Rollback });
+        BeginTransaction();
+        return request;
+    }
+
+    /// <summary>Returns a request that changes nothing yet, so that only recordings see it.</summary>
+    public ProtocolRequest WithoutEffect(ProtocolRequest request) => new(RequestKind.Session, request.Name)
+    {
+        IsOnlyRecorded = true,
+        HasResponse = false,
+        TransactionKey = _uncommitted,
+        Content = request.Content,
+        Destination = request.Destination,
+        Headers = request.Headers,
+        ReadStatements = request.ReadStatements,
+    };
+
+    public ProtocolRequest Commit()
     {
         if (_uncommitted is not [_, ..] effects)
         {
-            return null;
+            return WithoutEffect(new ProtocolRequest(RequestKind.Session, "commit") { ReadStatements = AmqpStatements.Commit });
         }
 
         var messages = _uncommittedMessages?.ToString();
@@ -129,11 +146,12 @@ internal sealed class AmqpChannel
             MayHaveEffect = true,
             HasResponse = false,
             Content = messages,
+            TransactionKey = effects,
             ReadStatements = AmqpStatements.Commit,
         };
     }
 
-    private ProtocolRequest? Apply(ProtocolRequest effect)
+    private ProtocolRequest Apply(ProtocolRequest effect)
     {
         if (_uncommitted is null)
         {
@@ -153,6 +171,6 @@ internal sealed class AmqpChannel
             _uncommitted.Add(effect);
         }
 
-        return null;
+        return WithoutEffect(effect);
     }
 }

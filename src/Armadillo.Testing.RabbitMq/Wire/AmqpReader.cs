@@ -104,6 +104,19 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
     private static ProtocolRequest CreateEffect(string name) =>
         new(RequestKind.Write, name) { MayHaveEffect = true, HasResponse = false, ReadStatements = AmqpStatements.Write };
 
+    private static ProtocolRequest ReadGet(string queue, bool removesMessage, AmqpChannel channel)
+    {
+        var name = RequestNames.Generalize(queue);
+        channel.QueueOfGet = removesMessage ? null : name;
+        if (removesMessage)
+        {
+            return CreateEffect($"get {name}");
+        }
+
+        var read = new ProtocolRequest(RequestKind.Read, $"get {name}") { ReadStatements = () => AmqpStatements.Get(queue) };
+        return channel.WithoutEffect(read);
+    }
+
     private ProtocolRequest? ReadMethod(Method method, ReadOnlySpan<byte> arguments, AmqpChannel channel)
     {
         // Those methods that have names begin with a reserved number.
@@ -127,10 +140,7 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
                 channel.AddConsumer(TakeName(ref names), TakeString(ref names), acknowledges: (names[0] & 2) == 0);
                 return null;
             case Method.Get:
-                var queue = TakeName(ref names);
-                var removesMessage = (names[0] & 1) != 0;
-                channel.QueueOfGet = removesMessage ? null : queue;
-                return removesMessage ? CreateEffect($"get {queue}") : null;
+                return ReadGet(TakeString(ref names), removesMessage: (names[0] & 1) != 0, channel);
             case Method.QueuePurge or Method.QueueDelete:
                 return _routing.RemoveMessages(method == Method.QueuePurge ? "purge" : "delete", TakeString(ref names));
             case Method.QueueDeclare:
@@ -148,7 +158,9 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
                 return RoutingChanges.Change(method == Method.ExchangeBind ? "bind exchange" : "unbind exchange", TakeString(ref names));
             case Method.ExchangeDelete:
                 return RoutingChanges.Change("delete exchange", TakeString(ref names));
-            case Method.TxSelect or Method.TxRollback:
+            case Method.TxRollback:
+                return channel.Rollback();
+            case Method.TxSelect:
                 channel.BeginTransaction();
                 return null;
             case Method.TxCommit:

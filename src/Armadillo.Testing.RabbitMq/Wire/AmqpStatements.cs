@@ -13,7 +13,13 @@ internal static class AmqpStatements
         new RequestStatement(StatementOperation.Write) { Keys = [.. names.Select(name => new TableAccess(TableAccessKind.Insert, name))] },
     ];
 
-    public static IReadOnlyList<RequestStatement> Commit() => [new RequestStatement(StatementOperation.Commit)];
+    public static IReadOnlyList<RequestStatement> Commit() => [new RequestStatement(StatementOperation.Commit) { Shape = "commit" }];
+
+    public static IReadOnlyList<RequestStatement> Rollback() => [new RequestStatement(StatementOperation.Rollback)];
+
+    /// <summary>Stands for a <c>basic.get</c> that leaves its message in the queue until it is acknowledged.</summary>
+    public static IReadOnlyList<RequestStatement> Get(string queue) =>
+        [new RequestStatement(StatementOperation.Read) { Keys = [new TableAccess(TableAccessKind.Read, queue)] }];
 
     /// <summary>Stands for a change of queues, exchanges or bindings.</summary>
     public static IReadOnlyList<RequestStatement> Unknown() => [new RequestStatement(StatementOperation.Unknown)];

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Recordings;
 using Armadillo.Testing.Redis.Existing;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Redis.Replication;
@@ -7,7 +8,7 @@ namespace Armadillo.Testing.Redis;
 
 /// <summary>A running Redis server. The server is reset to its baseline after each test that asks for it.</summary>
 [ExclusiveAccess]
-public sealed class RedisServer
+public sealed class RedisServer : IRecordableResource
 {
     /// <summary>Those before it belong to applications and to tests that ask for the server.</summary>
     private const int FirstTestDatabase = 32;
@@ -40,6 +41,8 @@ public sealed class RedisServer
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
     public Instance Instance { get; }
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => [Instance];
 
     /// <summary>The connection string for StackExchange.Redis.</summary>
     public string ConnectionString => Instance.Access["connectionString"];

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.Redis;
 
@@ -8,7 +9,7 @@ namespace Armadillo.Testing.Redis;
 /// A Redis database that belongs to one test. Tests that ask for one run in parallel on the same server. Redis does not separate the
 /// channels of publish and subscribe: give them a prefix.
 /// </summary>
-public sealed class TestRedis
+public sealed class TestRedis : IRecordableResource
 {
     private readonly RedisServer _server;
 
@@ -34,6 +35,10 @@ public sealed class TestRedis
     /// <c>[ObserveConnections]</c>. <see cref="ExecuteAsync"/> never hits one.
     /// </summary>
     public FailurePointSet FailurePoints { get; }
+
+    IReadOnlyList<Instance> IRecordableResource.RecordedServers => [_server.Instance];
+
+    string IRecordableResource.RecordedDatabase => Number.ToString(CultureInfo.InvariantCulture);
 
     private Dictionary<string, string> Access { get; }
 

@@ -53,8 +53,19 @@ internal static class CommandStatements
         {
             Operation = isWrite ? StatementOperation.Write : statement.Operation,
             Keys = keys,
+            Shape = GetShape(command, keys),
+            ContinuesCursor = (command, words) is ("SCAN", [_, not "0", ..]) or ("HSCAN" or "SSCAN" or "ZSCAN", [_, _, not "0", ..]),
             Values = words.Length > RespScanner.MaxStrings ? [.. ListValues(words)] : statement.Values,
         };
+    }
+
+    /// <summary>What follows the group of a key is a value, such as an id or a token.</summary>
+    private static string GetShape(string command, List<TableAccess> keys)
+    {
+        // A client sends the text of a script first, and only its hash later.
+        var name = command.Replace("EVALSHA", "EVAL", StringComparison.Ordinal);
+        var groups = keys.Select(key => key.Table.Contains(':', StringComparison.Ordinal) ? $"{CommandKinds.GetGroup(key.Table)}:?" : "?");
+        return string.Join(' ', groups.Distinct().Prepend(name));
     }
 
     private static IEnumerable<TableAccess> ListAccesses(string command, string[] words, RequestKind kind)

@@ -14,6 +14,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
 
     private readonly RespScanner _requests = new();
     private readonly RespScanner _responses = new();
+    private readonly QueuedOutcomes _outcomes = new();
 
     /// <summary>The effects without rows since MULTI.</summary>
     private readonly List<string> _queuedEffects = [];
@@ -78,6 +79,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
     {
+        _responses.MaxElements = _outcomes.Count;
         while (_responses.TryRead(ref data))
         {
             if (request is RedisRequest own && _responses.Type != '>')
@@ -121,7 +123,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
     private static IReadOnlyList<RequestStatement> ReadUnknown() => [new RequestStatement(StatementOperation.Unknown)];
 
     private static IReadOnlyList<RequestStatement> ReadCommit() =>
-        [new RequestStatement(StatementOperation.Commit) { AreTablesComplete = true }];
+        [new RequestStatement(StatementOperation.Commit) { AreTablesComplete = true, Shape = "EXEC" }];
 
     private void FollowDatabase(string command, IReadOnlyList<string> words)
     {
@@ -240,10 +242,13 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
             _queuedCommands.Add(_queuedCommands.Count < MaxQueuedCommands ? readStatements : ReadUnknown);
         }
 
+        var isQueued = command is not ("MULTI" or "DISCARD" or "RESET");
         return new RedisRequest(RequestKind.Session, command)
         {
             Command = command,
-            IsQueued = command is not ("MULTI" or "DISCARD" or "RESET"),
+            IsQueued = isQueued,
+            IsDeferred = isQueued,
+            TransactionKey = writes,
             ReadStatements = readStatements,
             ReadNewStatements = ReadWithKeysLater(command, words),
         };
@@ -262,6 +267,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
         return new RedisRequest(isWrite ? RequestKind.Write : RequestKind.Read, isWrite ? $"EXEC ({string.Join(", ", writes)})" : "EXEC")
         {
             Command = "EXEC",
+            TransactionKey = writes,
             MayHaveEffect = isWrite,
             IsConditional = isWrite,
             EffectsWithoutRows = isWrite ? [.. _queuedEffects] : [],
@@ -273,25 +279,38 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
 
     private ProtocolResponse CreateResponse(RedisRequest request)
     {
-        var (type, header) = (_responses.Type, _responses.Header);
-        HasTransactionFailed = request.IsQueued && (HasTransactionFailed || type is '-' or '!');
-        if (type is '-' or '!')
+        var reply = new RespHead(_responses.Type, _responses.Header);
+        var (type, header) = reply;
+        var outcomes = _outcomes.Read(request, reply, _responses.Elements);
+        HasTransactionFailed = request.IsQueued && (HasTransactionFailed || reply.ErrorCode is not null);
+        if (reply.ErrorCode is { } code)
         {
             // A script keeps what it has written before its error.
             var isScript = request.Name.Split(' ')[0] is "EVAL" or "FCALL";
-            var code = header.Split(' ')[0];
-            return new ProtocolResponse($"error {code}") { HasEffect = request.MayHaveEffect && isScript && code != "NOSCRIPT" };
+            return new ProtocolResponse($"error {code}")
+            {
+                ErrorCode = code,
+                StatementOutcomes = outcomes,
+                HasEffect = request.MayHaveEffect && isScript && code != "NOSCRIPT",
+            };
         }
 
-        var isNull = type == '_' || (type is '$' or '*' && header == "-1");
-        var isEmpty = isNull || (type is ':' or '*' or '~' or '%' && header == "0");
-        var text = type switch
+        var isEmpty = reply.IsNull || (type is ':' or '*' or '~' or '%' && header == "0");
+        var value = type switch
         {
-            _ when isNull => "nil",
-            '$' or '=' => Shorten(_responses.Strings[0]),
+            _ when reply.IsNull => "nil",
+            '$' or '=' => _responses.Strings[0],
             '*' or '~' or '%' => $"{header} values",
-            _ => Shorten(header),
+            _ => header,
         };
-        return new ProtocolResponse(text) { HasEffect = request.MayHaveEffect && !(request.IsConditional && isEmpty) };
+        return new ProtocolResponse(Shorten(value))
+        {
+            // A stored value may look like an error or a count.
+            ErrorCode = null,
+            RowCount = reply.CountValues(request.Kind),
+            Number = long.TryParse(value, CultureInfo.InvariantCulture, out var number) ? number : null,
+            StatementOutcomes = outcomes,
+            HasEffect = request.MayHaveEffect && !(request.IsConditional && isEmpty),
+        };
     }
 }

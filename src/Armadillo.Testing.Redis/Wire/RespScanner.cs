@@ -19,10 +19,14 @@ internal sealed class RespScanner
     private readonly ByteScanner _scanner = new();
     private readonly List<string> _strings = [];
     private readonly List<string> _furtherStrings = [];
+    private readonly List<RespHead> _elements = [];
 
     /// <summary>The number of elements that the value still lacks, at any depth.</summary>
     private long _missing;
     private long? _blockLength;
+
+    /// <summary>The number of elements of the outermost array that have not begun.</summary>
+    private long _missingElements;
 
     /// <summary>The first character of the value, for example <c>*</c> for an array.</summary>
     public char Type { get; private set; }
@@ -38,6 +42,12 @@ internal sealed class RespScanner
 
     /// <summary>The beginnings of the bulk strings that follow <see cref="Strings"/>.</summary>
     public IReadOnlyList<string> FurtherStrings => _furtherStrings;
+
+    /// <summary>How many of the <see cref="Elements"/> it keeps. Default: none.</summary>
+    public int MaxElements { get; set; }
+
+    /// <summary>The first lines of the elements, if the value is an array.</summary>
+    public IReadOnlyList<RespHead> Elements => _elements;
 
     /// <summary>Whether a value has been begun, and its end has not arrived yet.</summary>
     public bool IsIncomplete => _missing > 0 || _scanner.IsIncomplete;
@@ -118,6 +128,13 @@ internal sealed class RespScanner
             (Type, Header, Script, _missing) = (type, text, null, 1);
             _strings.Clear();
             _furtherStrings.Clear();
+            _elements.Clear();
+            _missingElements = type == '*' ? ParseLength(text) : 0;
+        }
+        else if (_missing == _missingElements && _elements.Count < MaxElements)
+        {
+            _elements.Add(new RespHead(type, text));
+            _missingElements--;
         }
 
         switch (type)

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Armadillo.Testing.CallSites;
+using CallSite = Armadillo.Testing.CallSites.CallSite;
 
 namespace Armadillo.Testing.Sweeps.Tests.CallSites;
 

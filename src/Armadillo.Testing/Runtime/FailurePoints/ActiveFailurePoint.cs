@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.FailurePoints;
 
@@ -29,6 +30,12 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
     /// <summary>Returns the number of times that the point has triggered. Skipped callers are not counted.</summary>
     /// <exception cref="NotSupportedException">The server does not count hits.</exception>
     public abstract Task<int> CountHitsAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Returns the statements that have hit a point at requests so far, with the responses that their clients got.</summary>
+    /// <remarks>A point keeps up to 10,000 statements or 16 MiB. Beyond that, using the result fails.</remarks>
+    /// <exception cref="NotSupportedException">It is a named point.</exception>
+    public virtual RequestRecording GetHitRequests() =>
+        throw new NotSupportedException($"The {this} is a named point, which has no requests. Call {nameof(CountHitsAsync)} instead.");
 
     /// <summary>
     /// Waits until the point has triggered. For a pause, this waits until the callers are held; for a crash, until the process has exited.

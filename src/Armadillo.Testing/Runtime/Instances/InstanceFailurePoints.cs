@@ -1,5 +1,6 @@
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Links;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Instances;
 
@@ -32,6 +33,8 @@ internal sealed class InstanceFailurePoints : IRequestTarget
     public TimeProvider Time => _parts.Host.Time;
 
     public RequestFailurePoints RequestPoints => _parts.Host.RequestPoints;
+
+    public SecretMask Secrets => _parts.Host.Secrets;
 
     public bool HasProtocol => _parts.Plan.Spec.CreateProtocol is not null;
 
@@ -127,8 +130,6 @@ internal sealed class InstanceFailurePoints : IRequestTarget
         await run.Process.KillTreeAsync(CancellationToken.None).ConfigureAwait(false);
         await run.ExitHandled.Task.ConfigureAwait(false);
     }
-
-    public string HideSecrets(string text) => _parts.Host.Secrets.Apply(text);
 
     public void Note(string text) => _parts.Note(text);
 

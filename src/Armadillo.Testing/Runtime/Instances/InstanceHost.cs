@@ -3,6 +3,7 @@ using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Readiness;
+using Armadillo.Testing.Recordings;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Time;
 using Microsoft.Extensions.Options;
@@ -40,10 +41,23 @@ internal sealed record InstanceHost(string Topology, EventLog Events, Deadlines 
     /// <summary>Gives an instance a link for failure points, if its kit allows that.</summary>
     public required Action<Instance> OpenClientLink { get; init; }
 
+    /// <summary>Set by the topology, which is created after its parts.</summary>
+    public IRecordingHost Recordings { get; set; } = null!;
+
     /// <summary>Whether an earlier run has started the instances, so that their logs have begun.</summary>
     public bool IsContinued { get; init; }
 
     public TimeProvider Time => Deadlines.Time;
+}
+
+/// <summary>Records the requests to instances.</summary>
+internal interface IRecordingHost
+{
+    /// <param name="servers">The instances; null for all.</param>
+    /// <param name="database">One database on them; null for all.</param>
+    /// <param name="action">What sends the requests.</param>
+    /// <param name="options">The options; null for the defaults.</param>
+    Task<RequestRecording> RecordAsync(IReadOnlyList<Instance>? servers, string? database, Func<Task> action, RecordingOptions? options);
 }
 
 /// <summary>Waits for conditions.</summary>

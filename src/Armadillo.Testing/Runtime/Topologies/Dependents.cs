@@ -38,6 +38,14 @@ internal static class Dependents
         return spec.Role == "application" || spec.References.Count > 0 || isWorker;
     }
 
+    /// <summary>Like <see cref="IsApplication"/>, but false for a connection pooler, which has the address of its server.</summary>
+    public static bool IsPureClient(Topology topology, Instance instance) =>
+        instance.Plan.Spec.CreateProtocol is null && IsApplication(topology, instance);
+
+    /// <summary>Returns whether one of two servers may connect to the other, as a replica or a connection pooler does.</summary>
+    public static bool AreRelated(Topology topology, Instance one, Instance other) => one.Plan.Spec.Scheme == other.Plan.Spec.Scheme
+        || topology.GetUsersOf(one).Contains(other) || topology.GetUsersOf(other).Contains(one);
+
     private static bool CanBeRestarted(Instance instance) =>
         instance.Plan.Spec is { RunsToCompletion: false, IsLaunched: true, Role: not Topology.TrafficRole }
         && !instance.Parts.HasCompleted;

@@ -29,6 +29,7 @@ public sealed class Topology : IAsyncDisposable
         _parts = new TopologyParts(plan, services);
         _changes = new InstanceChanges(_parts);
         Activity = new TopologyActivity(this);
+        _parts.Host.Recordings = new TopologyRecordings(this);
     }
 
     /// <summary>The name of the spec.</summary>

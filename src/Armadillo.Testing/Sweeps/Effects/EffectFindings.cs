@@ -88,8 +88,8 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
 
         bool IsAfterFailure(int index) => index > failure || failure == rows.Count;
 
-        bool ExplainsOutcome(SequenceRow row) =>
-            lost.Contains((row.To, row.ShortText)) || row.Outcome is "0 rows" || row.Outcome.StartsWith("error", StringComparison.Ordinal);
+        bool ExplainsOutcome(SequenceRow row) => lost.Contains((row.To, row.ShortText))
+            || row is { Response.RowCount: 0, Request.IsSql: true } or { Response.ErrorCode: not null, Request.IsOutgoing: false };
     }
 
     /// <summary>A client does not wait for a message, but one that it sends before it responds is still the work of the request.</summary>

@@ -96,7 +96,7 @@ internal sealed class Housekeeping
     /// <summary>The response to a commit is the same whether or not the poll in its transaction has found work.</summary>
     private static (string? Text, bool HasEffect) GetOutcome(ProtocolResponse? response)
     {
-        var isCounter = response?.Text is { } text and not ("0" or "1") && text.All(char.IsAsciiDigit);
+        var isCounter = response is { Number: > 1 };
         return (isCounter ? "a number" : response?.Text, response?.HasEffect ?? false);
     }
 

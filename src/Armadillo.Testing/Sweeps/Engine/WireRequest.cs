@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Serialization;
 using Armadillo.Testing.CallSites;
 using Armadillo.Testing.Protocols;
@@ -128,6 +130,15 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
 
     /// <summary>Returns whether it has the pattern and the values of another request.</summary>
     public bool IsCopyOf(WireRequest? other) => Pattern == other?.Pattern && ListValues().SequenceEqual(other.ListValues());
+
+    /// <summary>Returns a hash of its whole statements and their values. Reports show only the beginning of these.</summary>
+    public UInt128 GetDigest()
+    {
+        // A request that has no source, such as a turn, is known only by its text.
+        var sources = Statements.Select(statement => statement.Source).OfType<string>().DefaultIfEmpty(Text);
+        string?[] parts = [Pattern.Name, .. sources, .. ListValues().Select(value => value.Text)];
+        return BitConverter.ToUInt128(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))));
+    }
 
     /// <summary>Returns the values of all its statements, up to a limit.</summary>
     public IEnumerable<StatementValue> ListValues()

@@ -27,7 +27,7 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
     /// <summary>What each actor has used in any run. A letter alone also stands for the work that its action starts.</summary>
     private readonly HashSet<(string Actor, DataUse Use)> _known = [];
 
-    private readonly HashSet<(char Action, string Text)> _texts = [];
+    private readonly HashSet<(char Action, UInt128 Digest)> _reads = [];
     private readonly Dictionary<RacePlan, int> _costs = new(ReferenceEqualityComparer.Instance);
     private int _sequence;
     private int _duplicateCount;
@@ -47,9 +47,9 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
     /// <summary>Notes a request that an actor can send.</summary>
     public void AddKnown(string actor, WireRequest? request)
     {
-        if (request is not null)
+        if (request is { Kind: RequestKind.Read })
         {
-            _texts.Add((actor[0], request.Text));
+            _reads.Add((actor[0], request.GetDigest()));
         }
 
         if (_known.Add((actor, conflicts.Resolve(request))))
@@ -177,7 +177,7 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
 
         // The classic: two actions make the very same check, and then act on it.
         var isSharedCheck = before.Kind == RequestKind.Read && order.Select(other => other.Action).Distinct()
-            .Any(other => other != step.Action && _texts.Contains((other, before.Text)));
+            .Any(other => other != step.Action && _reads.Contains((other, before.GetDigest())));
         return isSharedCheck ? 0 : 1;
     }
 

@@ -145,7 +145,7 @@ internal sealed class RaceTable(IReadOnlyList<RaceStep> order, RaceConflicts con
         }
 
         bool IsShown(int index) => marked.Contains(index) || _steps[index].Request is { HasWaited: true } or { Request.IsOutgoing: true }
-            || _steps[index].Request!.Response?.Text.StartsWith("error", StringComparison.Ordinal) == true;
+            || _steps[index].Request!.Response is { ErrorCode: not null };
     }
 
     /// <summary>

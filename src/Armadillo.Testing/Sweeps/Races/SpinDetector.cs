@@ -55,7 +55,7 @@ internal sealed class SpinDetector(RaceRun run)
         if (run.Plan.IsSerial)
         {
             // A serial order has nothing to compare with, but a loop that repeats the very same read waits for a job.
-            var isSameRead = !next.MayHaveEffect && next.Text == last?.Request.Text;
+            var isSameRead = !next.MayHaveEffect && next.GetDigest() == last?.Request.GetDigest();
             actor.IsSpinning = isSameRead && IsRepeatedTooOften(action, next.Pattern);
             return;
         }

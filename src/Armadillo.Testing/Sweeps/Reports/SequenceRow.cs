@@ -37,6 +37,9 @@ internal sealed record SequenceRow(string From, string? To, string Text, string 
     /// <summary>The request that the row shows; null for a remark.</summary>
     public WireRequest? Request { get; init; }
 
+    /// <summary>The response to that request; null for none.</summary>
+    public ProtocolResponse? Response { get; init; }
+
     public static SequenceRow Remark(string about, string text, RowStyle style = RowStyle.Remark) => new(about, To: null, text, "", style);
 
     /// <summary>Returns the rows of a run, without the requests of the invariant.</summary>
@@ -73,6 +76,7 @@ internal sealed record SequenceRow(string From, string? To, string Text, string 
         return new SequenceRow(from, server, isCommit ? name : request.Text, outcome, style)
         {
             Request = request,
+            Response = response,
             ShortText = request.ShortText,
             Site = request.Site?.Label ?? "",
         };

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps;
@@ -6,7 +7,7 @@ namespace Armadillo.Testing.Sweeps;
 internal sealed class RunPath
 {
     /// <summary>How many rows each statement has found or changed, or its error.</summary>
-    private readonly ILookup<RequestPattern, string> _counts;
+    private readonly ILookup<RequestPattern, StatementOutcome> _counts;
 
     public RunPath(ObservedRun run)
     {
@@ -15,8 +16,8 @@ internal sealed class RunPath
         Effects = [.. own.Where(logged => logged.HasEffect).Select(logged => logged.Name)];
         EffectShapes = [.. own.Where(logged => logged.HasEffect).Select(logged => logged.Shape)];
         Failure = run.Outcomes.Select(outcome => outcome!.Exception).FirstOrDefault(exception => exception is not null);
-        _counts = own.Where(logged => IsCount(logged.Response?.Text))
-            .ToLookup(logged => logged.Request.Pattern, logged => logged.Response!.Text);
+        _counts = own.Where(DecidesPath).ToLookup(
+            logged => logged.Request.Pattern, logged => new StatementOutcome(logged.Response!.ErrorCode, logged.Response.RowCount));
     }
 
     /// <summary>For example <c>201 and 409</c>.</summary>
@@ -36,5 +37,7 @@ internal sealed class RunPath
         Statuses == other.Statuses && BreaksInvariant == other.BreaksInvariant && Effects.SetEquals(other.Effects)
         && _counts.All(counts => !other._counts.Contains(counts.Key) || counts.ToHashSet().SetEquals(other._counts[counts.Key]));
 
-    private static bool IsCount(string? response) => response?.Split(' ') is [_, "row" or "rows", ..] or ["error", ..];
+    /// <summary>Only SQL rows count, because a miss of a cache is no other path.</summary>
+    private static bool DecidesPath(LoggedRequest logged) =>
+        logged is { Response.ErrorCode: not null, Request.IsOutgoing: false } or { Response.RowCount: not null, Request.IsSql: true };
 }

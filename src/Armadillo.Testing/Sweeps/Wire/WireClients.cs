@@ -39,8 +39,7 @@ internal sealed class WireClients
     public string ActionCaller => NameOfTestProcess is null ? Tests : "the caller";
 
     /// <summary>A connection pooler has the address of its server, and is no application.</summary>
-    public static bool IsApplication(Topology topology, Instance instance) =>
-        instance.Plan.Spec.CreateProtocol is null && Dependents.IsApplication(topology, instance);
+    public static bool IsApplication(Topology topology, Instance instance) => Dependents.IsPureClient(topology, instance);
 
     /// <summary>Returns the same name for servers that may hold the same data.</summary>
     public string GetGroup(string server) => _groups.GetValueOrDefault(server, server);
@@ -111,9 +110,6 @@ internal sealed class WireClients
         return target.Protocol is null ? RequestRoute.Stub : RequestRoute.Store;
     }
 
-    private static bool AreRelated(Topology topology, Instance one, Instance other) => one.Plan.Spec.Scheme == other.Plan.Spec.Scheme
-        || topology.GetUsersOf(one).Contains(other) || topology.GetUsersOf(other).Contains(one);
-
     private string? FindCallingInstance(ConnectionTap connection) =>
         connection.Caller is { IsInstance: true } caller ? _servers.GetName(_servers.GetTopology(connection.Target), caller.Name) : null;
 
@@ -126,9 +122,9 @@ internal sealed class WireClients
         var servers = topology.Instances.Except(applications).Where(instance => !instance.Plan.Spec.IsStartedByCallback).ToList();
         foreach (var server in servers)
         {
-            if (servers.Exists(other => other != server && AreRelated(topology, server, other)))
+            if (servers.Exists(other => other != server && Dependents.AreRelated(topology, server, other)))
             {
-                var first = servers.Find(other => other == server || AreRelated(topology, server, other))!;
+                var first = servers.Find(other => other == server || Dependents.AreRelated(topology, server, other))!;
                 _groups[_servers.GetName(server)] = _servers.GetName(first);
             }
         }

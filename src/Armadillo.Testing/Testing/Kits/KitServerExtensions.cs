@@ -67,10 +67,16 @@ public static class KitServerExtensions
         return instance.Parts.Host.RequestPoints.All.Any(point => point.IsOn && point.Scope.Servers.Contains(instance.Parts.FailurePoints));
     }
 
-    /// <summary>Returns where the kit's clients must send a test's requests while a failure point is set; otherwise null.</summary>
+    /// <summary>Returns where the kit's clients must send a test's requests for a failure point or a recording; otherwise null.</summary>
     public static Uri? FindFailurePointLink(this Instance instance)
     {
-        if (!instance.HasRequestFailurePoints() || instance.Parts.FailurePoints.FindLinksOfTests() is not [var link, ..])
+        ArgumentNullException.ThrowIfNull(instance);
+        if (instance.Parts.FailurePoints.FindLinksOfTests() is not [var link, ..])
+        {
+            return null;
+        }
+
+        if (!instance.HasRequestFailurePoints() && !instance.Parts.Host.RequestPoints.Links!.HasObserver(link))
         {
             return null;
         }

@@ -7,13 +7,17 @@ namespace Armadillo.Testing.CallSites;
 
 /// <summary>Ties the requests on the links to the lines in the test process that have sent them, until it is disposed.</summary>
 /// <param name="findsLines">False when it only matters for which HTTP request they were sent.</param>
-internal sealed class CallSiteTracker(bool findsLines = true) : IDisposable
+/// <param name="action">The action whose requests are to be told from others; null for none.</param>
+internal sealed class CallSiteTracker(bool findsLines = true, WatchedAction? action = null) : IDisposable
 {
-    private readonly SiteSource _sites = new(findsLines);
+    private readonly SiteSource _sites = new(findsLines, action);
     private readonly ConditionalWeakTable<WireExchange, StrongBox<Sender>> _noted = [];
     private DriverCommands? _commands;
     private MapperTransactions? _transactions;
     private HttpClientCalls? _calls;
+
+    /// <inheritdoc cref="DriverCommands.HasMissedCommand"/>
+    public bool HasMissedCommand => _commands is { HasMissedCommand: true };
 
     /// <summary>Starts to listen to the clients that these links may have.</summary>
     public void Listen(LinkGroup links) =>
@@ -45,9 +49,13 @@ internal sealed class CallSiteTracker(bool findsLines = true) : IDisposable
     {
         if (exchange.Request.HasResponse && !_noted.TryGetValue(exchange, out _))
         {
-            HookBoundary.Run(SiteSource.Purpose, () => _noted.Add(exchange, new StrongBox<Sender>(FindCommon(ListCandidates(exchange)))));
+            _noted.Add(exchange, new StrongBox<Sender>(Claim(exchange)));
         }
     }
+
+    /// <summary>Like <see cref="Note"/>, for a caller that sees each request once, and keeps its sender.</summary>
+    public Sender Claim(WireExchange exchange) =>
+        HookBoundary.Get(SiteSource.Purpose, () => FindCommon(ListCandidates(exchange)), fallback: default);
 
     /// <returns>Null when the lines are not known.</returns>
     public CallSite? Find(WireExchange exchange) => _noted.TryGetValue(exchange, out var sender) ? sender.Value.Site : null;
@@ -66,9 +74,14 @@ internal sealed class CallSiteTracker(bool findsLines = true) : IDisposable
     /// <summary>Other processes get other ports, so a call of theirs is never taken for one of the test process.</summary>
     private static bool MayGetHttpCalls(LinkTarget target) => target is { IsForTests: true, Protocol: null or HttpWireProtocol };
 
-    private static Sender FindCommon(List<Sender> candidates) => new(
-        candidates.DistinctBy(sender => sender.Site).ToList() is [var fromOneLine] ? fromOneLine.Site : null,
-        candidates.DistinctBy(sender => sender.HttpRequest).ToList() is [var forOneRequest] ? forOneRequest.HttpRequest : null);
+    private static Sender FindCommon(List<Sender> candidates)
+    {
+        var first = candidates.FirstOrDefault();
+        return new Sender(
+            candidates.TrueForAll(sender => sender.Site == first.Site) ? first.Site : null,
+            candidates.TrueForAll(sender => sender.HttpRequest == first.HttpRequest) ? first.HttpRequest : null,
+            candidates.TrueForAll(sender => sender.Origin == first.Origin) ? first.Origin : WorkOrigin.Unknown);
+    }
 
     private List<Sender> ListCandidates(WireExchange exchange)
     {

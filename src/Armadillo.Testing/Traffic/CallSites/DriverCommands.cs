@@ -22,7 +22,8 @@ internal sealed class DriverCommands : IDisposable
     private readonly ConcurrentDictionary<DriverConnection, AnnouncedCommand> _announced = [];
 
     private readonly AsyncLocal<AnnouncedCommand?> _lastAnnounced = new();
-    private readonly ConcurrentDictionary<Activity, Sender> _running = [];
+    private readonly ConcurrentDictionary<Activity, RunningCommand> _running = [];
+    private volatile bool _hasMissedCommand;
 
     /// <param name="sites">Takes the stacks.</param>
     /// <param name="drivers">The drivers, each with a source of its own.</param>
@@ -35,11 +36,17 @@ internal sealed class DriverCommands : IDisposable
             ShouldListenTo = source => _drivers.ContainsKey(source.Name) || _networkSources.Contains(source.Name),
             Sample = Sample,
             ActivityStarted = OnStarted,
-            ActivityStopped = activity => _running.TryRemove(activity, out _),
+            ActivityStopped = OnStopped,
         };
         AppDomain.CurrentDomain.FirstChanceException += Withdraw;
         HookBoundary.Listen(SiteSource.Purpose, _listener);
     }
+
+    /// <summary>
+    /// Whether a command of the watched action has ended without a request. A driver that multiplexes names the connection too late, so
+    /// the request may have been taken for that of another command.
+    /// </summary>
+    public bool HasMissedCommand => _hasMissedCommand;
 
     /// <summary>Returns the lines of the commands that may have sent the request that has just arrived on a connection.</summary>
     /// <param name="connection">The connection.</param>
@@ -51,16 +58,22 @@ internal sealed class DriverCommands : IDisposable
             return [command.Sender];
         }
 
-        var candidates = _running
-            .Where(running => FindConnection(_drivers[running.Key.Source.Name], running.Key.TagObjects) == connection).ToList();
-
-        // On a shared connection, the next command may arrive before its own activity names that connection.
-        foreach (var (activity, sender) in isCommand ? candidates : [])
+        var senders = new List<Sender>();
+        foreach (var (activity, running) in _running)
         {
-            _running.TryUpdate(activity, newValue: default, sender);
+            if (FindConnection(activity) == connection)
+            {
+                senders.Add(running.Sender);
+                running.HasRequest = true;
+                if (isCommand)
+                {
+                    // On a shared connection, the next command may arrive before its own activity names that connection.
+                    running.Sender = default;
+                }
+            }
         }
 
-        return candidates.ConvertAll(running => running.Value);
+        return senders;
     }
 
     public void Dispose()
@@ -111,9 +124,20 @@ internal sealed class DriverCommands : IDisposable
     {
         if (_drivers.GetValueOrDefault(activity.Source.Name)?.NeedsActivity?.Invoke(activity.OperationName, activity.TagObjects) == true)
         {
-            _running[activity] = _sites.Take();
+            _running[activity] = new RunningCommand { Sender = _sites.Take() };
         }
     }
+
+    private void OnStopped(Activity activity)
+    {
+        if (_running.TryRemove(activity, out var command) && command is { HasRequest: false, Sender.Origin: WorkOrigin.Watched }
+            && FindConnection(activity) is { } connection && _ports.Contains(connection.Port))
+        {
+            _hasMissedCommand = true;
+        }
+    }
+
+    private DriverConnection? FindConnection(Activity activity) => FindConnection(_drivers[activity.Source.Name], activity.TagObjects);
 
     /// <summary>A command that fails before it is sent, as for a missing parameter, must not leave its line to another request.</summary>
     private void Withdraw(object? sender, FirstChanceExceptionEventArgs e)
@@ -122,6 +146,13 @@ internal sealed class DriverCommands : IDisposable
         {
             _announced.TryRemove(KeyValuePair.Create(command.Connection, command));
         }
+    }
+
+    private sealed class RunningCommand
+    {
+        public Sender Sender { get; set; }
+
+        public bool HasRequest { get; set; }
     }
 
     private sealed class AnnouncedCommand(DriverConnection connection, Sender sender)

@@ -28,7 +28,7 @@ internal sealed class HttpClientCalls(SiteSource sites, IReadOnlySet<int> ports)
     {
         var path = exchange.Request.HttpTarget?.Path;
         var candidates = _running.Where(call => call.Key.Port == port && call.Key.Path == path && !call.Key.IsWaiting).ToList();
-        if (candidates.DistinctBy(call => call.Value.Site).Count() == 1)
+        if (candidates.DistinctBy(call => (call.Value.Site, call.Value.Origin)).Count() == 1)
         {
             candidates[0].Key.Exchange = exchange;
         }

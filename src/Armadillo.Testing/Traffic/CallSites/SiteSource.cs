@@ -6,11 +6,13 @@ namespace Armadillo.Testing.CallSites;
 /// <summary>The code that sends a request to a server.</summary>
 /// <param name="Site">Its lines; null when they are not known.</param>
 /// <param name="HttpRequest">What <see cref="ApplicationThreads.CurrentRequest"/> is for it.</param>
-internal readonly record struct Sender(CallSite? Site, long? HttpRequest);
+/// <param name="Origin">Whether it works for the watched action.</param>
+internal readonly record struct Sender(CallSite? Site, long? HttpRequest, WorkOrigin Origin);
 
 /// <summary>Tells listeners where the application is. They run on its threads, so nothing here may throw.</summary>
 /// <param name="findsLines">False to save the time for reading stacks.</param>
-internal sealed class SiteSource(bool findsLines) : IDisposable
+/// <param name="action">The only action whose lines are wanted; null for all code.</param>
+internal sealed class SiteSource(bool findsLines, WatchedAction? action = null) : IDisposable
 {
     public const string Purpose = "find the line of source that has sent a request";
 
@@ -21,8 +23,12 @@ internal sealed class SiteSource(bool findsLines) : IDisposable
     public Sender Take()
     {
         CallSite? site = null;
-        ReadStack(() => site = new CallSiteFinder(_lines).Find(_chains.Take()));
-        return new Sender(site, ApplicationThreads.CurrentRequest);
+        ReadStack(() =>
+        {
+            action?.CountLine();
+            site = new CallSiteFinder(_lines).Find(_chains.Take());
+        });
+        return new Sender(site, ApplicationThreads.CurrentRequest, action?.CurrentOrigin ?? WorkOrigin.Unknown);
     }
 
     /// <summary>Keeps the callers for a later command, because the running code is about to await.</summary>
@@ -39,7 +45,7 @@ internal sealed class SiteSource(bool findsLines) : IDisposable
 
     private void ReadStack(Action read)
     {
-        if (findsLines)
+        if (findsLines && action?.WantsLine != false)
         {
             // Reflection fails on types whose dependencies are missing, and symbols may be damaged.
             HookBoundary.Run(Purpose, read);

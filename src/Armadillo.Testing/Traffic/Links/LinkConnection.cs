@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Protocols;
@@ -96,6 +97,13 @@ internal sealed class LinkConnection : ITapOwner
     public void SetInterceptor(IRequestInterceptor interceptor)
     {
         Tap?.SetInterceptor(interceptor.Watches(Target) ? interceptor : null);
+        Advance();
+    }
+
+    /// <summary>Shows its requests to those of the observers that watch its port.</summary>
+    public void SetObservers(ImmutableArray<IRequestObserver> observers)
+    {
+        Tap?.SetObservers(observers);
         Advance();
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net.Sockets;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
@@ -33,6 +34,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     private long _connectionCount;
     private IWireGate? _gate;
     private IRequestInterceptor? _interceptor;
+    private ImmutableArray<IRequestObserver> _observers = [];
     private volatile IReadOnlyList<LinkFault> _publishedFaults = [];
     private volatile LinkLoop? _loop;
 
@@ -72,6 +74,17 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         _interceptor = interceptor;
         ListConnections().ForEach(connection => connection.SetInterceptor(interceptor));
     });
+
+    /// <summary>Shows the requests that begin from now on to an observer. The task ends when it knows the callers it needs.</summary>
+    public Task AddObserverAsync(IRequestObserver observer) =>
+        _loop?.Invoke(() => SetObservers(_observers.Add(observer))) ?? Task.CompletedTask;
+
+    /// <summary>Removes an observer, after it has seen the requests that have arrived so far.</summary>
+    public Task RemoveObserverAsync(IRequestObserver observer) =>
+        _loop?.Invoke(() => SetObservers(_observers.Remove(observer))) ?? Task.CompletedTask;
+
+    /// <summary>Returns whether an observer watches a port.</summary>
+    public bool HasObserver(LinkTarget target) => _observers.Any(observer => observer.Watches(target));
 
     /// <summary>Releases what the gate holds, and forwards every byte at once again.</summary>
     public Task RemoveGateAsync() => _loop?.Invoke(() => SetGate(null)) ?? Task.CompletedTask;
@@ -235,6 +248,14 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         return IdentifyAsync(connections);
     }
 
+    private Task SetObservers(ImmutableArray<IRequestObserver> observers)
+    {
+        _observers = observers;
+        var connections = ListConnections();
+        connections.ForEach(connection => connection.SetObservers(observers));
+        return IdentifyAsync(connections);
+    }
+
     /// <summary>A port can only be closed for all. Other connections are refused by a reset, after they were accepted.</summary>
     private static bool ClosesPort(LinkFault fault, LinkTarget target) =>
         fault is { Refuses: true, Scope: { Count: null, Share: null } } && target.IsForTests && fault.Scope.Covers(target, null) == true;
@@ -282,6 +303,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         _connections[connection] = _connectionCount++;
         connection.Tap?.SetGate(_gate);
         connection.Tap?.SetInterceptor(_interceptor?.Watches(target) == true ? _interceptor : null);
+        connection.Tap?.SetObservers(_observers);
         connection.Open(_faults);
         if (connection.NeedsCaller)
         {

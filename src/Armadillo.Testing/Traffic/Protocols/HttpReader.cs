@@ -208,13 +208,18 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
 
     private ProtocolResponse CreateResponse(ProtocolRequest request, string? body)
     {
-        if (_responseBody!.Content is not null && int.TryParse(_status, CultureInfo.InvariantCulture, out var status)
-            && protocol!.DescribeResponse(request, status, body) is { } described)
+        var isNumber = int.TryParse(_status, CultureInfo.InvariantCulture, out var status);
+        if (_responseBody!.Content is not null && isNumber && protocol!.DescribeResponse(request, status, body) is { } described)
         {
             return described;
         }
 
-        return new ProtocolResponse(_status) { HasEffect = request.MayHaveEffect };
+        return new ProtocolResponse(_status)
+        {
+            HasEffect = request.MayHaveEffect,
+            Number = status,
+            ErrorCode = status >= 400 ? _status : null,
+        };
     }
 
     private bool TryReadStatus(ref ReadOnlySpan<byte> data, ProtocolRequest? request)

@@ -12,6 +12,12 @@ public interface IWireProtocol
     /// <summary>How the server's usual driver traces its commands, so that findings show their lines. Default: none.</summary>
     DriverTracing? Tracing => null;
 
+    /// <summary>
+    /// Whether its clients usually return from a call before they have sent the request. A recording then waits briefly for late requests.
+    /// Default: no.
+    /// </summary>
+    bool ClientsSendInBackground => false;
+
     /// <summary>Creates the reader for a new connection. All readers of a server run on one thread, so they may share state.</summary>
     ProtocolReader CreateReader();
 }

@@ -13,8 +13,11 @@ public abstract class ProtocolReader
     /// <summary>The number of subscriptions through which the server delivers messages to this connection.</summary>
     public virtual int ConsumerCount => 0;
 
-    /// <summary>Whether a sweep is running or a failure point is set. Otherwise a reader can skip what only they need.</summary>
+    /// <summary>Whether a sweep, a failure point or a recording is active. Otherwise a reader can skip what only they need.</summary>
     public bool NeedsDetails { get; internal set; } = true;
+
+    /// <summary>Whether those details include footprints and effects without rows, which a recording does not use.</summary>
+    public bool NeedsFootprints { get; internal set; } = true;
 
     /// <summary>Reads what the client has sent, up to the end of the next request.</summary>
     /// <param name="data">The bytes. The reader removes those that it has read.</param>

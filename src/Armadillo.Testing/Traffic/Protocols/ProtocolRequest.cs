@@ -80,12 +80,29 @@ public class ProtocolRequest(RequestKind kind, string name)
     public string? TransactionId { get; init; }
 
     /// <summary>
+    /// An object that is the same for all requests of its transaction, for recordings. A reader needs it only if neither
+    /// <see cref="TransactionId"/> nor <see cref="ProtocolResponse.IsInTransaction"/> shows the transaction. Default: none.
+    /// </summary>
+    public object? TransactionKey { get; init; }
+
+    /// <summary>
+    /// Whether the outcome of its statements comes with the response to the next request that is not deferred, as that of a queued command
+    /// does. Default: no.
+    /// </summary>
+    public bool IsDeferred { get; init; }
+
+    /// <summary>Whether sweeps and failure points treat it as <see cref="Passing"/>. It must have no response. Default: no.</summary>
+    public bool IsOnlyRecorded { get; init; }
+
+    /// <summary>
     /// The number of its last bytes, if the server runs it before these arrive, and commits it only then. A race sweep holds them back to
     /// make two such requests overlap. Default: 0.
     /// </summary>
     public int CommitLength { get; init; }
 
-    /// <summary>The data that it uses. Default: unknown, so it may conflict with every request to its server.</summary>
+    /// <summary>
+    /// The data that it uses, which a recording may lack. Default: unknown, so it may conflict with every request to its server.
+    /// </summary>
     public RequestFootprint? Footprint { get; init; }
 
     /// <summary>
@@ -120,6 +137,21 @@ public class ProtocolRequest(RequestKind kind, string name)
 
     /// <summary>Whether the client waits for a first part of the response before it goes on.</summary>
     internal bool ExpectsInterimResponse { get; set; }
+
+    /// <summary>Whether it follows a response that <see cref="ProtocolResponse.AsksForData"/>.</summary>
+    internal bool CarriesImportData { get; init; }
+
+    /// <summary>Returns a copy whose statements are freed with it. They take several times the memory of their request.</summary>
+    internal ProtocolRequest Copy()
+    {
+        var copy = (ProtocolRequest)MemberwiseClone();
+        copy._statements = null;
+        copy._newStatements = null;
+        return copy;
+    }
+
+    /// <summary>Returns the request without what only its reader needs.</summary>
+    internal virtual ProtocolRequest CopyForRecording() => this;
 
     /// <summary>Adds the content that has followed the interim response, unless the request has none.</summary>
     internal void AppendContent(string text)

@@ -1,9 +1,32 @@
+using System.Text.Json.Serialization;
+
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>The response to one request.</summary>
 /// <param name="Text">The outcome in a few words, for example <c>1 row</c> or <c>error 40001</c>.</param>
 public sealed record ProtocolResponse(string Text)
 {
+    /// <summary>
+    /// The server's code for the error; <see langword="null"/> on success. Default: what follows <c>error</c> in <see cref="Text"/>.
+    /// </summary>
+    public string? ErrorCode { get; init; } = PrintedResponses.ReadErrorCode(Text);
+
+    /// <summary>
+    /// The number of rows, documents or values that the request has changed, or else returned; <see langword="null"/> when the response
+    /// does not say. Default: the number in a <see cref="Text"/> such as <c>2 rows</c>.
+    /// </summary>
+    public long? RowCount { get; init; } = PrintedResponses.ReadRowCount(Text);
+
+    /// <summary>The result if it is one number, such as a counter or a status. Default: a <see cref="Text"/> of digits.</summary>
+    public long? Number { get; init; } = PrintedResponses.ReadNumber(Text);
+
+    /// <summary>
+    /// The outcome of each statement, beginning with those of the <see cref="ProtocolRequest.IsDeferred"/> requests before. The list may
+    /// end with the error after which the server has stopped. Default: none, so the statements of a batch have no row counts.
+    /// </summary>
+    [JsonIgnore]
+    public IReadOnlyList<StatementOutcome> StatementOutcomes { get; init; } = [];
+
     /// <summary>Whether the request has had a lasting effect, or may have had one. Default: no.</summary>
     public bool HasEffect { get; init; }
 

@@ -27,6 +27,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private readonly List<SentText> _sentTexts = [];
     private int _flushedCount;
     private long _sentLength;
+    private string _lastShownText = "?";
     private SqlBatch _batch = new();
 
     // The transaction as the requests show it. They may be ahead of the responses.
@@ -43,6 +44,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private bool _hasUncommittedChange;
 
     // The response that is being read.
+    private readonly SqlOutcomes _outcomes = new();
     private long _affectedRows;
     private long _returnedRows;
     private string? _error;
@@ -58,6 +60,14 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
     /// <summary>Whether requests get a text and a footprint. Set it to <see cref="ProtocolReader.NeedsDetails"/>. Default: yes.</summary>
     public bool NeedsDetails { get; set; } = true;
+
+    /// <summary>Whether the details have the footprint. Set it to <see cref="ProtocolReader.NeedsFootprints"/>. Default: yes.</summary>
+    public bool NeedsFootprints { get; set; } = true;
+
+    /// <summary>Whether the reader calls <see cref="EndStatement"/>, so that each error can be located. Default: no.</summary>
+    public bool ReportsStatements { get; init; }
+
+    private bool ReadsFootprints => NeedsDetails && NeedsFootprints;
 
     /// <summary>Adds statements to the request that is being read.</summary>
     /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
@@ -78,7 +88,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         if (NeedsDetails)
         {
             var shownText = positions is null ? sql : new SqlParameters(parameters, hasBackslashEscapes).Insert(sql ?? "?", positions);
-            AddDetails(new SentText(sql, isTruncated, parameters) { Shown = JoinLines(shownText ?? "?") });
+            AddDetails(new SentText(sql, isTruncated, parameters), JoinLines(shownText ?? "?"));
         }
     }
 
@@ -91,7 +101,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         Follow(sql, isTruncated, positions: null);
         if (NeedsDetails)
         {
-            AddDetails(new SentText(shownText ?? sql, isTruncated, Parameters: []) { Shown = JoinLines(shownText ?? "?") });
+            AddDetails(new SentText(shownText ?? sql, isTruncated, Parameters: []), JoinLines(shownText ?? "?"));
         }
     }
 
@@ -107,9 +117,10 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         _flushedCount = _sentTexts.Count;
         return new ProtocolRequest(RequestKind.Write, name)
         {
-            Text = last.Shown,
+            Text = last.Sql is null ? "?" : _lastShownText,
             Pattern = last.Sql ?? name,
             HasResponse = false,
+            IsDeferred = true,
             ReadStatements = ReadLater([last]),
             ReadNewStatements = ReadLater(unflushed),
         };
@@ -140,7 +151,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             CommitLength = commitLength,
             ShortText = _batch.ShortText ?? _batch.CommitName ?? Join(_names),
             TransactionRole = _batch.TransactionRole,
-            Footprint = NeedsDetails ? _batch.Footprint.ToFootprint(_batch.TakesSnapshot) : null,
+            Footprint = ReadsFootprints ? _batch.Footprint.ToFootprint(_batch.TakesSnapshot) : null,
             EffectsWithoutRows = _effectReader.ListLasting(_batch.Footprint.Effects),
             SqlEntries = [.. _batch.Footprint.Effects.Entries],
             ReadStatements = ReadLater([.. _sentTexts]),
@@ -171,6 +182,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             Footprint = paused.Footprint,
             EffectsWithoutRows = paused.EffectsWithoutRows,
             SqlEntries = paused.SqlEntries,
+            CarriesImportData = true,
             ReadStatements = () => paused.Statements,
             ReadNewStatements = static () => [],
         };
@@ -183,6 +195,16 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <summary>Notes that a statement has returned rows.</summary>
     /// <param name="count">Their number.</param>
     public void AddReturnedRows(long count) => _returnedRows += count;
+
+    /// <summary>Notes that a statement has succeeded, with the rows that were added since the last one.</summary>
+    /// <param name="isCounted">Whether the server has said how many rows it has.</param>
+    public void EndStatement(bool isCounted)
+    {
+        if (NeedsDetails)
+        {
+            _outcomes.Add(isCounted, _affectedRows, _returnedRows);
+        }
+    }
 
     /// <summary>Notes that the server has skipped a <c>CREATE</c> statement, because its object exists.</summary>
     public void AddSkippedCreation() => _skippedCount++;
@@ -210,6 +232,11 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         var hasEnded = batch.EndCount > 0 || !isInTransaction;
         var response = new ProtocolResponse(Describe(batch))
         {
+            ErrorCode = _error,
+            RowCount = CountRows(batch),
+
+            // In the dialect with backslashes, a procedure has any number of results, so their number does not locate an error.
+            StatementOutcomes = _outcomes.Take(_error, canLocateError: ReportsStatements && !(hasBackslashEscapes && batch.HasUnknown)),
             HasEffect = (_hasUncommittedChange || hasChanged) && (hasEnded || batch.MayCommitInside) && !IsDiscarded(batch),
             IsInTransaction = isInTransaction,
         };
@@ -279,9 +306,9 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <summary>Updates the request and the transaction with the statements of a text.</summary>
     private void Follow(string? sql, bool isTruncated, List<Range>? positions)
     {
-        foreach (var withStrings in SqlTokens.Split(sql ?? "", hasBackslashEscapes, keepsStrings: NeedsDetails, positions))
+        foreach (var withStrings in SqlTokens.Split(sql ?? "", hasBackslashEscapes, keepsStrings: ReadsFootprints, positions))
         {
-            var tokens = NeedsDetails ? withStrings.ConvertAll(SqlTokens.HideString) : withStrings;
+            var tokens = ReadsFootprints ? withStrings.ConvertAll(SqlTokens.HideString) : withStrings;
             var statement = SqlSummary.Of(tokens);
             AddEffects(withStrings);
             AddFootprint(statement, tokens);
@@ -300,15 +327,16 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         }
     }
 
-    private void AddDetails(SentText sent)
+    private void AddDetails(SentText sent, string shownText)
     {
-        Append(_text, sent.Shown.TrimEnd(';'));
+        Append(_text, shownText.TrimEnd(';'));
         if (_sentLength > MaxSentLength)
         {
             return;
         }
 
-        _sentTexts.Add(sent with { Shown = RequestNames.Cut(sent.Shown, MaxTextLength) });
+        _sentTexts.Add(sent);
+        _lastShownText = RequestNames.Cut(shownText, MaxTextLength);
         _sentLength += 1 + (sent.Sql?.Length ?? 0) + sent.Parameters.Sum(value => 1 + (value.Text?.Length ?? 0));
         if (_sentLength > MaxSentLength)
         {
@@ -354,7 +382,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
     private void AddEffects(List<string> withStrings)
     {
-        if (NeedsDetails)
+        if (ReadsFootprints)
         {
             var effects = new SqlEffects();
             _effectReader.ReadStatement(withStrings, effects);
@@ -377,8 +405,8 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         }
         else if (statement.Operation != StatementOperation.Session)
         {
-            var footprint = new SqlFootprint { IsComplete = NeedsDetails };
-            if (NeedsDetails)
+            var footprint = new SqlFootprint { IsComplete = ReadsFootprints };
+            if (ReadsFootprints)
             {
                 footprint.Add(tokens, statement.Operation);
             }
@@ -481,6 +509,16 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         _transactionFootprint = new SqlFootprint();
     }
 
+    private long? CountRows(SqlBatch batch)
+    {
+        if (_error is not null || (!batch.HasChange && !batch.HasQuery && _returnedRows == 0))
+        {
+            return null;
+        }
+
+        return _affectedRows > 0 ? _affectedRows : _returnedRows;
+    }
+
     private string Describe(SqlBatch batch)
     {
         if (_error is not null)
@@ -488,12 +526,11 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             return $"error {_error}";
         }
 
-        if (!batch.HasChange && !batch.HasQuery && _returnedRows == 0)
+        if (CountRows(batch) is not { } rows)
         {
             return _rollbackCount > batch.RollbackCount ? "rolled back" : "ok";
         }
 
-        var rows = _affectedRows > 0 ? _affectedRows : _returnedRows;
         return rows == 1 ? "1 row" : string.Create(CultureInfo.InvariantCulture, $"{rows} rows");
     }
 
@@ -501,12 +538,19 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private sealed record SentText(string? Sql, bool IsTruncated, IReadOnlyList<StatementValue> Parameters)
     {
         public static SentText Unknown { get; } = new(Sql: null, IsTruncated: false, Parameters: []);
-
-        public string Shown { get; init; } = "?";
     }
 
     private sealed class SqlRequest(SqlBatch batch, string name) : ProtocolRequest(batch.Kind, name)
     {
-        public SqlBatch Batch => batch;
+        private static readonly SqlBatch _noBatch = new();
+
+        public SqlBatch Batch { get; private set; } = batch;
+
+        internal override ProtocolRequest CopyForRecording()
+        {
+            var copy = (SqlRequest)Copy();
+            copy.Batch = _noBatch;
+            return copy;
+        }
     }
 }

@@ -40,6 +40,7 @@ internal sealed class SqlEffectReader(bool hasBackslashEscapes)
     /// <summary>Adds the calls and the writes, which may stand anywhere in a statement.</summary>
     private static void ReadEntries(List<string> tokens, string[] words, int start, SqlEffects effects)
     {
+        var writes = SqlWrite.FindAll(tokens, start);
         string? table = null;
         for (var index = 0; index < words.Length; index++)
         {
@@ -50,9 +51,14 @@ internal sealed class SqlEffectReader(bool hasBackslashEscapes)
                 // An upsert or a merge has named its table before.
                 effects.Add(new SqlEntry(word, table));
             }
-            else if (index == start || SqlSummary.IsWritingVerb(tokens, index))
+            else if (writes.GetValueOrDefault(index) is { Tables: [var first, ..] } write)
             {
-                table = ReadVerb(tokens, word, index, effects) ?? table;
+                ReadWrite(tokens, write, effects);
+                table = Normalize(first);
+            }
+            else if (index == start && word == SqlEntry.Call && SqlSummary.FindTable(tokens, index) is { } procedure)
+            {
+                effects.Add(new SqlEntry(word, Normalize(procedure)));
             }
 
             if (words.ElementAtOrDefault(index + 1) == "(" && SqlTokens.IsName(word) && previous != "INTO")
@@ -62,23 +68,20 @@ internal sealed class SqlEffectReader(bool hasBackslashEscapes)
         }
     }
 
-    /// <returns>The table or the procedure that it names.</returns>
-    private static string? ReadVerb(List<string> tokens, string word, int index, SqlEffects effects)
+    private static void ReadWrite(List<string> tokens, SqlWrite write, SqlEffects effects)
     {
-        string[] verbs = word switch
+        string[] events = write.Verb switch
         {
-            "INSERT" or "UPDATE" or "DELETE" or "TRUNCATE" or SqlEntry.Call => [word],
+            "INSERT" or "UPDATE" or "DELETE" or "TRUNCATE" => [write.Verb],
             "REPLACE" => ["INSERT", "DELETE"],
+            "LOAD" => ["INSERT"],
             "COPY" when SqlSummary.HasWord(tokens, "FROM") => ["INSERT"],
             _ => [],
         };
-        if ((verbs.Length == 0 && word != "MERGE") || SqlSummary.FindTable(tokens, index) is not { } target)
+        foreach (var table in write.Tables)
         {
-            return null;
+            Array.ForEach(events, verb => effects.Add(new SqlEntry(verb, Normalize(table))));
         }
-
-        Array.ForEach(verbs, verb => effects.Add(new SqlEntry(verb, Normalize(target))));
-        return Normalize(target);
     }
 
     private static void ReadCall(List<string> tokens, int index, SqlEffects effects)

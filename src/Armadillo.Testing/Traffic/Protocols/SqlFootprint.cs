@@ -36,13 +36,13 @@ internal sealed class SqlFootprint
             }
             else if (operation == StatementOperation.Lock && word is "from" or "join")
             {
-                AddTarget(tokens, index);
+                AddTargets(SqlSummary.FindTable(tokens, index) is { } locked ? [locked] : []);
             }
-            else if (operation != StatementOperation.Read && SqlSummary.IsWritingVerb(tokens, index))
-            {
-                AddTarget(tokens, index);
-                IsComplete &= word is not ("update" or "delete") || !HasSeveralTargets(tokens, index);
-            }
+        }
+
+        if (operation != StatementOperation.Read)
+        {
+            AddWrites(tokens);
         }
 
         // LOCK and UNLOCK have lists, and a rollback to a savepoint undoes earlier statements.
@@ -69,15 +69,18 @@ internal sealed class SqlFootprint
     private static bool HasSeveralTargets(List<string> tokens, int verb) => tokens.Skip(verb).Select(Normalize)
         .TakeWhile(word => word is not ("set" or "where" or "returning")).Any(word => word is "," or "join");
 
-    private void AddTarget(List<string> tokens, int verb)
+    private void AddWrites(List<string> tokens)
     {
-        if (SqlSummary.FindTable(tokens, verb) is { } table)
+        foreach (var write in SqlWrite.FindAll(tokens).Values)
         {
-            _writes.Add(Normalize(table));
+            AddTargets(write.Tables);
+            IsComplete = IsComplete && (write.Verb is not ("UPDATE" or "DELETE") || !HasSeveralTargets(tokens, write.Position));
         }
-        else
-        {
-            IsComplete = false;
-        }
+    }
+
+    private void AddTargets(IReadOnlyList<string> tables)
+    {
+        IsComplete &= tables.Count > 0;
+        _writes.UnionWith(tables.Select(Normalize));
     }
 }

@@ -76,8 +76,7 @@ internal sealed class ArrivedRequests
     {
         lock (_lock)
         {
-            var problem = $"A connection to {connection.Target.Server} cannot be read, because {connection.UnreadableReason}.";
-            _unreadable.Add($"{problem} {GetRemedy(connection)}".TrimEnd());
+            _unreadable.Add(UnreadableTraffic.Explain(connection));
         }
     }
 
@@ -136,18 +135,6 @@ internal sealed class ArrivedRequests
         };
         return statement.Routine is null ? verb : $"{verb} {statement.Routine}";
     }
-
-    private static string GetRemedy(ConnectionTap connection) => (connection.UnreadableReason, connection.Target.Protocol) switch
-    {
-        ("it uses TLS", { PlainTextSettings: { } settings }) => $"Add {settings} to the client's connection string.",
-        ("it uses TLS", null or HttpWireProtocol) => "Use an http:// address, and let the server listen without a certificate.",
-        ("it uses TLS", _) => "Turn off TLS in the client's connection string.",
-        ("it uses GSS encryption", _) => "Add GSS Encryption Mode=Disable to the client's connection string.",
-        ("it uses compression", _) => "Remove the compression from the client's connection string.",
-        ("it uses HTTP/2", _) => "Let the client use HTTP/1.1, as with DefaultRequestVersion = HttpVersion.Version11.",
-        ("its protocol is unknown", null) => "If a kit has a class for that protocol, add Protocol = new …Protocol() to the server's spec.",
-        _ => "",
-    };
 
     private static void AppendList(StringBuilder text, string heading, OrderedDictionary<string, int> lines)
     {

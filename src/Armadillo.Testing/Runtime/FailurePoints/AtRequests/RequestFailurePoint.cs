@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Links;
+using Armadillo.Testing.Recordings;
 using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.FailurePoints;
@@ -19,6 +20,8 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     private readonly Dictionary<IRequestTarget, object?> _runs = [];
 
     private readonly TaskCompletionSource<Exception> _problem = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly PredicateThread _predicateThread = new();
+    private volatile KeptRequests _hits = CreateHitList();
     private volatile bool _isOn;
 
     public RequestScope Scope => scope;
@@ -59,6 +62,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         lock (_lock)
         {
             (Counter, Arrivals, HasInterruptedInstance) = (new HitCounter(Fail), new ArrivedRequests(), false);
+            _hits = CreateHitList();
             foreach (var server in scope.Servers)
             {
                 _runs[server] = server.CurrentRun;
@@ -123,6 +127,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     public void CountHit(WireExchange exchange, int index, HitCounter counter)
     {
         GetServer(exchange).Note($"failure point '{Name}' hit by {ArrivedRequests.Describe(exchange.Request, index)}: {Fail}");
+        _hits.AddHit(exchange.Observed!, index);
         counter.Count();
     }
 
@@ -140,6 +145,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         var server = GetServer(exchange);
         var request = ArrivedRequests.Describe(exchange.Request, index);
         server.Note($"failure point '{Name}' hit by {request}: {Fail}");
+        _hits.AddHit(exchange.Observed!, index);
         lock (_lock)
         {
             _crashes.Add(Task.Run(CrashAsync, CancellationToken.None));
@@ -180,6 +186,13 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
         await Task.WhenAll(crashes).WaitAsync(cancellationToken).ConfigureAwait(false);
         return KnownHits;
+    }
+
+    public override RequestRecording GetHitRequests()
+    {
+        // The loop counts the hit of an error just before it reads the response.
+        var hits = _hits;
+        return RecordingReader.ReadLater(Links.Invoke(hits.ToList) ?? hits.ToList(), hits, scope.Servers[0].Secrets);
     }
 
     public override void ReleaseOne()
@@ -228,6 +241,8 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         await hits.ConfigureAwait(false);
     }
 
+    private static KeptRequests CreateHitList() => new(maxCount: 10_000, maxMebibytes: 16, $"Call {nameof(CountHitsAsync)} instead.");
+
     private async Task TurnOffAsync(Action<WireExchange> endHeld)
     {
         if (Interlocked.Exchange(ref _isOn, false))
@@ -238,14 +253,14 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         // On the loop, so that a request which it is just deciding about is not left behind.
         Links.Post(() => Take(int.MaxValue).ForEach(endHeld));
         Registry.Publish();
+        _predicateThread.Stop();
         await CountHitsAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>Runs the test's predicate on another thread, so that one which never returns does not stop all links for good.</summary>
     private List<int> SelectGuarded(WireExchange exchange)
     {
-        var selection = Task.Factory.StartNew(
-            () => requests.Select(exchange.Request), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var selection = _predicateThread.RunAsync(() => requests.Select(exchange.Request));
         try
         {
             if (selection.Wait(Debugger.IsAttached ? Timeout.InfiniteTimeSpan : _predicateTimeout))
@@ -314,7 +329,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
     private IRequestTarget GetServer(WireExchange exchange) => scope.FindServer(exchange.Connection.Target)!;
 
-    private string HideSecrets(string text) => scope.Servers[0].HideSecrets(text);
+    private string HideSecrets(string text) => scope.Servers[0].Secrets.Apply(text);
 
     private sealed record HeldRequest(WireExchange Exchange, IDisposable? Timer);
 }

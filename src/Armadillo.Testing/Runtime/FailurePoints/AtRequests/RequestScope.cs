@@ -1,5 +1,6 @@
 using Armadillo.Testing.Links;
 using Armadillo.Testing.RequestFailures;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.FailurePoints;
 
@@ -99,6 +100,8 @@ internal interface IRequestTarget : IFailurePointTarget
     /// <summary>What to do when its connection string does not lead through its link; otherwise empty.</summary>
     string AdviceOnBypass { get; }
 
+    SecretMask Secrets { get; }
+
     /// <summary>Returns a link to its first port.</summary>
     /// <exception cref="InvalidOperationException">It has none whose connections are observed.</exception>
     LinkTarget GetLink();
@@ -109,6 +112,4 @@ internal interface IRequestTarget : IFailurePointTarget
     /// <summary>Kills the process, and waits until the exit has its crash report. The exit is expected.</summary>
     /// <param name="cause">What the report says about the cause.</param>
     Task CrashWithReportAsync(string cause);
-
-    string HideSecrets(string text);
 }

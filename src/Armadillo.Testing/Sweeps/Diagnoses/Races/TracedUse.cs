@@ -35,9 +35,9 @@ internal sealed class TracedUse(TableAccess use, ActionRequest step, int positio
 
     public bool IsWrite => use.Kind != TableAccessKind.Read;
 
-    public bool HasError => Reply.StartsWith("error", StringComparison.Ordinal);
+    public bool HasError => step.Response is { ErrorCode: not null };
 
-    public bool HasMatchedNothing => !HasKeptValues && Reply.StartsWith("0 ", StringComparison.Ordinal);
+    public bool HasMatchedNothing => !HasKeptValues && step.Response is { RowCount: 0 };
 
     /// <summary>Whether it has changed data for good.</summary>
     public bool IsLasting => IsWrite && CommitPosition is not null && !HasError && !HasMatchedNothing;

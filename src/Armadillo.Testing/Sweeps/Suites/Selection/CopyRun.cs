@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Records;
 using Armadillo.Testing.Sweeps.Verdicts;
@@ -6,7 +5,7 @@ using Armadillo.Testing.Sweeps.Verdicts;
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>What one undisturbed copy of a request has done.</summary>
-internal sealed partial record CopyRun(string Status, string User, IReadOnlyList<LoggedRequest> Statements)
+internal sealed record CopyRun(string Status, string User, IReadOnlyList<LoggedRequest> Statements)
     : RequestRun(Status, User, Statements)
 {
     /// <summary>The records that it has changed, and the messages and calls that it has sent.</summary>
@@ -58,8 +57,8 @@ internal sealed partial record CopyRun(string Status, string User, IReadOnlyList
     /// <summary>None, one and several rows are different outcomes, and two values are the same.</summary>
     private static string Classify(ProtocolResponse? response)
     {
-        var outcome = Outcome().Match(response?.Text ?? "").Value;
-        return $"{outcome} {response?.HasEffect}";
+        var rows = response?.RowCount is 0 or 1 ? response.RowCount : null;
+        return $"{response?.ErrorCode}/{rows} {response?.HasEffect}";
     }
 
     private static string Describe(ResultRow row)
@@ -67,9 +66,6 @@ internal sealed partial record CopyRun(string Status, string User, IReadOnlyList
         var columns = row.Counterpart is null ? [] : row.ListChangedFields().Select(name => new Field(name, null).Column);
         return $"{row.Kind} {row.Server} {row.Table.Name} {string.Join(' ', columns.Distinct().Order(StringComparer.Ordinal))}";
     }
-
-    [GeneratedRegex(@"\A([01] [a-z]+\z|nil\z|error.*|rolled back\z)", RegexOptions.ExplicitCapture)]
-    private static partial Regex Outcome();
 
     private IEnumerable<string> ListOldRecords() =>
         Changes.Where(row => row.Kind == RowKind.Removed).Select(row => $"{row.Source}\n{string.Join('\n', row.Fields)}");

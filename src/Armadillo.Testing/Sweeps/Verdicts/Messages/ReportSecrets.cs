@@ -20,7 +20,7 @@ internal sealed partial class ReportSecrets
     public void Learn(Exception failure, IEnumerable<SequenceRow> rows, IEnumerable<WireRequest>? logged = null)
     {
         var shown = rows.Where(row => row.Request is not null)
-            .Select(row => (Request: row.Request!, Outcome: row.Outcome.Split(", response lost")[0]));
+            .Select(row => (Request: row.Request!, Outcome: row.Response?.Text ?? ""));
         var secrets = shown.Concat((logged ?? []).Select(request => (Request: request, Outcome: "")))
             .DistinctBy(entry => (entry.Request.Text, entry.Outcome))
             .SelectMany(entry => TrafficSecrets.Find(entry.Request, entry.Outcome));

@@ -41,6 +41,6 @@ internal static class RowlessEffects
 
         var confirming = logged.Request.ConfirmingResponses;
         var isConfirmed = confirming.Count == 0 || confirming.Contains(response.Text);
-        return logged.HasEffect && isConfirmed && !response.Text.StartsWith("error ", StringComparison.Ordinal);
+        return logged.HasEffect && isConfirmed && response.ErrorCode is null;
     }
 }

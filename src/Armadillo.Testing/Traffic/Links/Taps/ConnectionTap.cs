@@ -1,6 +1,6 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using Armadillo.Testing.Protocols;
-using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.Links;
 
@@ -9,59 +9,42 @@ namespace Armadillo.Testing.Links;
 /// whole requests and responses, when the gate lets them pass. The client always gets its responses in the order of its requests.
 /// Failure points come after the gate, so it sees an injected error as the response of the server.
 /// </summary>
-internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, ITapOwner owner)
+/// <remarks>This class drives the two directions, and handles what concerns both: pauses, endings, and a reader that fails.</remarks>
+internal sealed class ConnectionTap
 {
     /// <summary>An incomplete request or response is forwarded when it has this size.</summary>
     private const int MaxIncompleteBytes = 1024 * 1024;
 
-    /// <summary>The same for a request while a failure point is set, which can inject an error only if it has all of the request.</summary>
-    private const int MaxInterceptedBytes = 8 * 1024 * 1024;
-
-    /// <summary>So many requests without a response mean that the reader has lost its place.</summary>
-    private const int MaxUnanswered = 200_000;
-
     /// <summary>A sender that pauses within a request or response may be waiting for something that its reader does not know of.</summary>
     private static readonly TimeSpan _maxPause = TimeSpan.FromSeconds(1);
 
-    private readonly List<WireExchange> _undelivered = [];
-
-    /// <summary>In the order in which the server has got the requests.</summary>
-    private readonly Queue<WireExchange> _unanswered = [];
-
-    /// <summary>In the order in which the client has sent the requests.</summary>
-    private readonly Queue<WireExchange> _unforwarded = [];
-
-    private readonly ArrayBufferWriter<byte> _incompleteRequest = new();
-    private readonly ArrayBufferWriter<byte> _toServer = new();
-    private readonly ArrayBufferWriter<byte> _toClient = new();
+    private readonly ITapOwner _owner;
     private readonly TapInterference _interference = new();
-    private ProtocolReader _reader = reader;
-    private ArrayBufferWriter<byte>? _spareBuffer;
-    private IWireGate? _gate;
-    private IRequestInterceptor? _interceptor;
-
-    /// <summary>
-    /// Whether the request that is being read has begun before there was an interceptor, so that its details are missing.
-    /// </summary>
-    private bool _predatesInterceptor;
-
-    private WireExchange? _lastAnswered;
+    private readonly TapRequests _requests;
+    private readonly TapResponses _responses;
     private IDisposable? _pauseTimer;
-    private LinkChunkKind? _clientEnding;
-    private LinkChunkKind? _serverEnding;
-    private bool _hasClientEnded;
-    private bool _hasServerEnded;
-    private bool _isRequestBegun;
-    private bool _isPauseOver;
-    private long _requestBytes;
-    private long _responseBytes;
 
-    public LinkTarget Target => target;
+    public ConnectionTap(LinkTarget target, ProtocolReader reader, ITapOwner owner)
+    {
+        Target = target;
+        Reader = reader;
+        _owner = owner;
+        _responses = new TapResponses(this, _interference);
+        _requests = new TapRequests(this, _interference, _responses);
+    }
 
-    /// <summary>Who has opened the connection; null while no gate has asked.</summary>
+    public LinkTarget Target { get; }
+
+    public ProtocolReader Reader { get; private set; }
+
+    public IWireGate? Gate { get; private set; }
+
+    public TapObservation Observation { get; } = new();
+
+    /// <summary>Who has opened the connection; null while no gate or observer has asked.</summary>
     public LinkCaller? Caller { get; set; }
 
-    public bool NeedsCaller => Caller is null && _gate is not null && _gate.NeedsCaller(target);
+    public bool NeedsCaller => Caller is null && (Observation.NeedsCaller || Gate?.NeedsCaller(Target) == true);
 
     /// <summary>Whether the server has accepted the connection. The link accepts it even while the server is down.</summary>
     public bool HasReachedServer { get; set; }
@@ -70,36 +53,37 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     public string? UnreadableReason { get; private set; }
 
     /// <summary>Whether a transaction is open and has read or written something.</summary>
-    public bool HasOpenWork { get; private set; }
+    public bool HasOpenWork => _responses.HasOpenWork;
 
     /// <summary>Whether nothing is forwarded any more. Such a connection can only be broken.</summary>
     public bool IsFrozen { get; private set; }
 
-    public ProtocolReader Reader => _reader;
+    /// <summary>Whether a sender has paused for so long that an incomplete request or response must be forwarded.</summary>
+    public bool IsPauseOver { get; private set; }
 
-    public int ConsumerCount => _reader.ConsumerCount;
+    public int ConsumerCount => Reader.ConsumerCount;
 
     /// <summary>The oldest request that the server is working on.</summary>
-    public WireExchange? Pending => _unanswered.TryPeek(out var exchange) ? exchange : null;
+    public WireExchange? Pending => _responses.Pending;
 
-    public bool WantsRequests => !_hasClientEnded && !IsFrozen && _requestBytes < MaxHeldRequestBytes;
+    public bool WantsRequests => !IsFrozen && _requests.WantsData;
 
-    public bool WantsResponses => !_hasServerEnded && !IsFrozen && _responseBytes < LinkPipe.Capacity;
+    public bool WantsResponses => !IsFrozen && _responses.WantsData;
 
-    private int MaxHeldRequestBytes => _interceptor is null ? LinkPipe.Capacity : MaxInterceptedBytes + LinkPipe.Capacity;
+    private IEnumerable<WireExchange> Unfinished => _requests.Undelivered.Concat(_responses.Unforwarded);
 
     /// <summary>Replaces the gate. What the previous one holds is released, and a frozen connection is broken.</summary>
     public void SetGate(IWireGate? gate)
     {
-        _gate = gate;
-        _reader.NeedsDetails = gate is not null || _interceptor is not null;
+        Gate = gate;
+        UpdateReader();
         if (IsFrozen)
         {
             Break();
             return;
         }
 
-        foreach (var exchange in _undelivered.Concat(_unforwarded))
+        foreach (var exchange in Unfinished)
         {
             (exchange.IsRequestHeld, exchange.IsResponseHeld) = (false, false);
         }
@@ -110,33 +94,39 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     /// <summary>Shows the requests that begin from now on to another interceptor, or to none.</summary>
     public void SetInterceptor(IRequestInterceptor? interceptor)
     {
-        if (interceptor != _interceptor)
+        if (interceptor != _requests.Interceptor)
         {
-            _interceptor = interceptor;
-            _predatesInterceptor = _isRequestBegun || _incompleteRequest.WrittenCount > 0;
-            _reader.NeedsDetails = _gate is not null || interceptor is not null;
+            _requests.SetInterceptor(interceptor);
+            UpdateReader();
             Pump();
         }
+    }
+
+    /// <summary>Shows the requests that begin from now on to those of the observers that watch its port.</summary>
+    public void SetObservers(ImmutableArray<IRequestObserver> observers)
+    {
+        Observation.SetObservers(observers, Target);
+        UpdateReader();
     }
 
     /// <summary>Takes what has arrived from one end.</summary>
     public void Add(LinkDirections direction, LinkChunkKind kind, ReadOnlySpan<byte> data)
     {
-        _isPauseOver = false;
+        IsPauseOver = false;
         if (kind != LinkChunkKind.Data && direction == LinkDirections.Requests)
         {
-            (_hasClientEnded, _clientEnding) = (true, kind);
-            ReportFarewell();
+            _requests.Output.End(kind);
+            _responses.ReportFarewell();
         }
         else if (kind != LinkChunkKind.Data)
         {
-            (_hasServerEnded, _serverEnding) = (true, kind);
+            _responses.Output.End(kind);
             _interference.OnServerEnded();
-            AbandonUnanswered();
+            _responses.AbandonUnanswered();
         }
         else if (direction == LinkDirections.Responses && _interference.IsRewriting)
         {
-            Read(direction, _interference.Rewrite(data, _toServer));
+            ReadRewritten(data);
         }
         else
         {
@@ -150,18 +140,14 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     public void Resume()
     {
         Pump();
-        owner.Advance();
+        _owner.Advance();
     }
 
     /// <summary>Forwards a held request without the bytes that commit it. The gate must not call this from one of its callbacks.</summary>
     public void ForwardUncommitted(WireExchange exchange)
     {
-        var count = exchange.RequestBytes.Length - exchange.Request.CommitLength;
-        if (exchange.Request.CommitLength > 0 && count > 0 && _undelivered.FirstOrDefault() == exchange && !IsFrozen)
+        if (!IsFrozen && _requests.TryDeliverUncommitted(exchange))
         {
-            _toServer.Write(exchange.RequestBytes.AsSpan(0, count));
-            _requestBytes -= count;
-            exchange.RequestBytes = exchange.RequestBytes[count..];
             Resume();
         }
     }
@@ -169,16 +155,49 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     public void Freeze() => IsFrozen = true;
 
     /// <summary>Resets the connection at both ends. The gate must not call this from one of its callbacks.</summary>
-    public void Break() => owner.Break();
+    public void Break() => _owner.Break();
 
     public void OnClosed()
     {
         IsFrozen = true;
         _pauseTimer?.Dispose();
         _interference.OnClosed();
-        foreach (var exchange in _undelivered.Concat(_unforwarded))
+        Observation.EndTransaction();
+        foreach (var exchange in Unfinished)
         {
-            Abandon(exchange);
+            exchange.Abandon();
+        }
+    }
+
+    /// <summary>Reads what a failure point makes of some bytes of the server.</summary>
+    public void ReadRewritten(ReadOnlySpan<byte> data) =>
+        Read(LinkDirections.Responses, _interference.Rewrite(data, _requests.Output.Bytes));
+
+    /// <summary>Returns whether the beginning of a request or response is held until its end has arrived.</summary>
+    public bool WaitsForRest(ArrayBufferWriter<byte> bytes) => Gate is not null && !IsPauseOver && bytes.WrittenCount < MaxIncompleteBytes;
+
+    /// <summary>Goes on without the reader, which has thrown an exception.</summary>
+    public void GiveUp(Exception failure) =>
+        GiveUp(failure is InvalidDataException ? failure.Message : $"its reader has failed with {failure.GetType().Name}");
+
+    private void GiveUp(string reason)
+    {
+        UnreadableReason ??= reason;
+        Reader = new OpaqueReader();
+        _responses.HasOpenWork = false;
+        Observation.EndTransaction();
+        _requests.AbandonUndelivered();
+        _responses.AbandonUnanswered();
+    }
+
+    private void UpdateReader()
+    {
+        var hadDetails = Reader.NeedsDetails;
+        Reader.NeedsFootprints = Gate is not null || _requests.Interceptor is not null;
+        Reader.NeedsDetails = Reader.NeedsFootprints || Observation.HasObservers;
+        if (!hadDetails && Reader.NeedsDetails)
+        {
+            Observation.Restart(_requests.IsWithinRequest);
         }
     }
 
@@ -187,7 +206,7 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         var hasAdvanced = true;
         while (!data.IsEmpty && !IsFrozen && _interference.Ending != ConnectionEnding.Reset)
         {
-            var count = direction == LinkDirections.Requests ? ReadRequest(data) : ReadResponse(data);
+            var count = direction == LinkDirections.Requests ? _requests.Read(data) : _responses.Read(data);
             if (count == 0 && !hasAdvanced)
             {
                 GiveUp("its reader makes no progress");
@@ -197,165 +216,24 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
             data = data[count..];
         }
 
-        if (_unforwarded.Count > MaxUnanswered)
+        if (_responses.HasLostItsPlace)
         {
             GiveUp("its responses are not recognized");
         }
     }
 
-    /// <returns>The number of bytes that were read.</returns>
-    private int ReadRequest(ReadOnlySpan<byte> data)
-    {
-        var rest = data;
-        ProtocolRequest? request;
-        (_reader as OpaqueReader)?.FindsTurns = _gate?.NeedsTurns(this) ?? false;
-        try
-        {
-            request = _reader.ReadRequest(ref rest);
-        }
-        catch (Exception e)
-        {
-            GiveUp(e);
-            return 0;
-        }
-
-        var count = data.Length - rest.Length;
-        _incompleteRequest.Write(data[..count]);
-        _requestBytes += count;
-        if (request is not null)
-        {
-            var exchange = new WireExchange(this, request, _incompleteRequest.WrittenSpan.ToArray())
-            {
-                IsIndependent = request.IsIndependent && !_isRequestBegun,
-                WasBegun = _isRequestBegun,
-                Database = (_reader as IFailurePointReader)?.Database,
-                Interceptor = _predatesInterceptor || request == ProtocolRequest.Passing ? null : _interceptor,
-            };
-            _incompleteRequest.ResetWrittenCount();
-            (_isRequestBegun, _predatesInterceptor) = (false, false);
-            _undelivered.Add(exchange);
-            if (request.HasResponse)
-            {
-                _unforwarded.Enqueue(exchange);
-            }
-        }
-
-        return count;
-    }
-
-    /// <returns>The number of bytes that were read.</returns>
-    private int ReadResponse(ReadOnlySpan<byte> data)
-    {
-        var rest = data;
-        var pending = Pending;
-        ProtocolResponse? response;
-        try
-        {
-            response = _reader.ReadResponse(ref rest, pending?.Request);
-        }
-        catch (Exception e)
-        {
-            GiveUp(e);
-            return 0;
-        }
-
-        OfferRestOfResponse();
-
-        // What the server sends without a request stays behind the response before it.
-        var count = data.Length - rest.Length;
-        var bytes = _interference.WithholdsResponse ? _interference.Withhold(data[..count], response) : data[..count];
-        if ((pending ?? _lastAnswered) is { IsForwarded: false } carrier && !CanPassAtOnce(carrier))
-        {
-            (carrier.ResponseBytes ??= TakeBuffer()).Write(bytes);
-            _responseBytes += bytes.Length;
-        }
-        else
-        {
-            _toClient.Write(bytes);
-        }
-
-        if (response is not null && pending is not null)
-        {
-            _lastAnswered = _unanswered.Dequeue();
-            pending.Response = response;
-            HasOpenWork = response.IsInTransaction && (HasOpenWork || pending.Request.Kind != RequestKind.Session);
-            pending.IsResponseHeld = _gate?.HoldsResponse(pending) ?? false;
-        }
-
-        return count;
-    }
-
-    /// <summary>A server may respond to the beginning of a turn at once, and to its end only after it has waited for a lock.</summary>
-    private void OfferRestOfResponse()
-    {
-        if (UnreadableReason is not null && _unforwarded.Count == 0 && _lastAnswered is { IsForwarded: true } last
-            && _gate?.HoldsRestOfResponse(last) == true)
-        {
-            (last.IsForwarded, last.IsResponseHeld) = (false, true);
-            _unforwarded.Enqueue(last);
-        }
-    }
-
-    private void ReportFarewell()
-    {
-        if (UnreadableReason is not null && _unforwarded.LastOrDefault() is { Response: null, IsAbandoned: false } last)
-        {
-            _gate?.OnFarewell(last);
-        }
-    }
-
-    /// <summary>Without a gate, bytes need a buffer only to stay behind others.</summary>
-    private bool CanPassAtOnce(WireExchange carrier) => _gate is null && _responseBytes == 0 && carrier.IsDelivered;
-
-    private ArrayBufferWriter<byte> TakeBuffer()
-    {
-        var buffer = _spareBuffer ?? new ArrayBufferWriter<byte>();
-        _spareBuffer = null;
-        return buffer;
-    }
-
-    private void Abandon(WireExchange exchange)
-    {
-        if (!exchange.IsAbandoned)
-        {
-            exchange.IsAbandoned = true;
-            _gate?.OnAbandoned(exchange);
-        }
-    }
-
-    private void GiveUp(Exception failure) =>
-        GiveUp(failure is InvalidDataException ? failure.Message : $"its reader has failed with {failure.GetType().Name}");
-
-    private void GiveUp(string reason)
-    {
-        UnreadableReason ??= reason;
-        _reader = new OpaqueReader();
-        HasOpenWork = false;
-        _undelivered.ForEach(Abandon);
-        AbandonUnanswered();
-    }
-
-    private void AbandonUnanswered()
-    {
-        while (_unanswered.TryDequeue(out var exchange))
-        {
-            Abandon(exchange);
-            _lastAnswered = exchange;
-        }
-    }
-
     private void Pump()
     {
-        DeliverRequests();
+        _requests.Deliver();
         if (_interference.Ending is ConnectionEnding.Close or ConnectionEnding.Drain)
         {
             EndStreams();
         }
 
-        var isWithinRequest = !IsFrozen && !TryDeliverIncompleteRequest();
-        var isWithinResponse = !IsFrozen && !TryForwardResponses();
-        Flush(LinkDirections.Requests, _toServer);
-        Flush(LinkDirections.Responses, _toClient);
+        var isWithinRequest = !IsFrozen && !_requests.TryDeliverIncomplete();
+        var isWithinResponse = !IsFrozen && !_responses.TryForward();
+        _requests.Output.Flush(_owner);
+        _responses.Output.Flush(_owner);
         if (_interference.Ending == ConnectionEnding.Reset)
         {
             Break();
@@ -367,20 +245,18 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         }
 
         _pauseTimer?.Dispose();
-        _pauseTimer = isWithinRequest || isWithinResponse ? owner.StartTimer(_maxPause, EndPause) : null;
+        _pauseTimer = isWithinRequest || isWithinResponse ? _owner.StartTimer(_maxPause, EndPause) : null;
     }
 
     /// <summary>Lets the server, and perhaps the client, see a normal end after what it has got so far.</summary>
     private void EndStreams()
     {
-        _undelivered.ForEach(Abandon);
-        _undelivered.Clear();
-        _incompleteRequest.ResetWrittenCount();
-        (_hasClientEnded, _clientEnding) = (true, LinkChunkKind.End);
+        _requests.Discard();
+        _requests.Output.End(LinkChunkKind.End);
         if (_interference.Ending == ConnectionEnding.Close)
         {
-            (_hasServerEnded, _serverEnding) = (true, LinkChunkKind.End);
-            AbandonUnanswered();
+            _responses.Output.End(LinkChunkKind.End);
+            _responses.AbandonUnanswered();
         }
 
         _interference.Ending = ConnectionEnding.None;
@@ -388,176 +264,21 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
 
     private void EndPause()
     {
-        _isPauseOver = true;
+        IsPauseOver = true;
         Resume();
-    }
-
-    private void DeliverRequests()
-    {
-        var isBehindHeld = false;
-        foreach (var exchange in _undelivered)
-        {
-            if (IsFrozen || (isBehindHeld && !(exchange.IsIndependent && _gate is { AllowsOvertaking: true })))
-            {
-                break;
-            }
-
-            if (!exchange.WasOffered)
-            {
-                exchange.WasOffered = true;
-                exchange.IsRequestHeld = _gate?.HoldsRequest(exchange) ?? false;
-            }
-
-            if (!exchange.IsRequestHeld && !IsFrozen && IsAdmitted(exchange))
-            {
-                Deliver(exchange);
-            }
-            else if (exchange is { IsIndependent: true, IsRequestHeld: true })
-            {
-                isBehindHeld = true;
-            }
-            else
-            {
-                break;
-            }
-        }
-
-        _undelivered.RemoveAll(static exchange => exchange.IsDelivered);
-        foreach (var exchange in _undelivered)
-        {
-            if (!exchange.WasOffered && !exchange.WasQueued && !IsFrozen)
-            {
-                exchange.WasQueued = true;
-                _gate?.OnQueued(exchange);
-            }
-        }
-    }
-
-    private bool IsAdmitted(WireExchange exchange)
-    {
-        if (exchange.Interceptor is { } interceptor)
-        {
-            exchange.Interceptor = null;
-            exchange.Decide = interceptor.Intercept(exchange);
-        }
-
-        return _interference.Admits(exchange, isSettled: Pending is null && _reader is not IFailurePointReader { IsWithinResponse: true });
-    }
-
-    private ReadOnlySpan<byte> GetBytesForServer(WireExchange exchange)
-    {
-        if (exchange.Substitute is { } substitute)
-        {
-            return substitute.Span;
-        }
-
-        return _reader is IFailurePointReader own && !exchange.WasBegun
-            ? own.Amend(exchange.Request, exchange.RequestBytes)
-            : exchange.RequestBytes;
-    }
-
-    private void Deliver(WireExchange exchange)
-    {
-        _toServer.Write(GetBytesForServer(exchange));
-        _requestBytes -= exchange.RequestBytes.Length;
-        exchange.RequestBytes = [];
-        exchange.IsDelivered = true;
-        if (_hasServerEnded)
-        {
-            Abandon(exchange);
-        }
-
-        if (exchange.IsInServer)
-        {
-            _unanswered.Enqueue(exchange);
-        }
-
-        _gate?.OnDelivered(exchange);
-        if (exchange.Substitute is not null)
-        {
-            exchange.Substitute = null;
-            Read(LinkDirections.Responses, _interference.Rewrite([], _toServer));
-        }
-    }
-
-    /// <returns>False when bytes wait only for the rest of their request.</returns>
-    private bool TryDeliverIncompleteRequest()
-    {
-        if (_incompleteRequest.WrittenCount == 0 || _undelivered.Count > 0 || _interference.HoldsLaterRequests)
-        {
-            return true;
-        }
-
-        var mayBeIntercepted = _interceptor is not null && !_isPauseOver && !_isRequestBegun
-            && _incompleteRequest.WrittenCount < MaxInterceptedBytes;
-        if (!_hasClientEnded && (mayBeIntercepted || WaitsForRest(_incompleteRequest)))
-        {
-            return false;
-        }
-
-        _toServer.Write(_incompleteRequest.WrittenSpan);
-        _requestBytes -= _incompleteRequest.WrittenCount;
-        _incompleteRequest.ResetWrittenCount();
-        _isRequestBegun = true;
-        return true;
-    }
-
-    /// <returns>False when bytes wait only for the rest of their response.</returns>
-    private bool TryForwardResponses()
-    {
-        while (_unforwarded.TryPeek(out var exchange) && exchange is { IsDelivered: true, IsResponseHeld: false })
-        {
-            if (exchange.ResponseBytes is { } bytes)
-            {
-                var mayBeHeld = exchange is { IsInServer: true, Request: { Kind: not RequestKind.Session, ExpectsInterimResponse: false } };
-                if (mayBeHeld && WaitsForRest(bytes))
-                {
-                    return false;
-                }
-
-                _toClient.Write(bytes.WrittenSpan);
-                _responseBytes -= bytes.WrittenCount;
-                exchange.ResponseBytes = null;
-                bytes.ResetWrittenCount();
-                _spareBuffer = bytes;
-            }
-
-            if (exchange.IsInServer)
-            {
-                break;
-            }
-
-            _unforwarded.Dequeue().IsForwarded = true;
-        }
-
-        return true;
-    }
-
-    private bool WaitsForRest(ArrayBufferWriter<byte> bytes) =>
-        _gate is not null && !_isPauseOver && bytes.WrittenCount < MaxIncompleteBytes;
-
-    private void Flush(LinkDirections direction, ArrayBufferWriter<byte> bytes)
-    {
-        if (bytes.WrittenCount > 0)
-        {
-            owner.Forward(direction, LinkChunkKind.Data, bytes.WrittenSpan);
-            bytes.ResetWrittenCount();
-        }
     }
 
     /// <summary>An end of the stream comes after everything that was sent before it.</summary>
     private void ForwardEndings()
     {
-        if (_clientEnding is { } clientEnding && _undelivered.Count == 0)
+        if (_requests.Undelivered.Count == 0)
         {
-            _clientEnding = null;
-            owner.Forward(LinkDirections.Requests, clientEnding, []);
+            _requests.Output.ForwardEnding(_owner);
         }
 
-        if (_serverEnding is { } serverEnding && _responseBytes == 0)
+        if (!_responses.HoldsBytes)
         {
-            _serverEnding = null;
-            owner.Forward(LinkDirections.Responses, serverEnding, []);
+            _responses.Output.ForwardEnding(_owner);
         }
     }
 }

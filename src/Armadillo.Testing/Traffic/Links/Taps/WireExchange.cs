@@ -48,6 +48,9 @@ internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest req
 
     public ProtocolResponse? Response { get; set; }
 
+    /// <summary>What recordings keep of it; null when no recording or failure point was watching.</summary>
+    public ObservedRequest? Observed { get; set; }
+
     /// <summary>What has not been delivered of the request.</summary>
     public byte[] RequestBytes { get; set; } = bytes;
 
@@ -98,6 +101,15 @@ internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest req
 
     /// <summary>Whether it is known to have had an effect, or must be assumed to.</summary>
     public bool HasEffect => request.HasResponse ? Response is { HasEffect: true } : IsDelivered && request.MayHaveEffect;
+
+    public void Abandon()
+    {
+        if (!IsAbandoned)
+        {
+            IsAbandoned = true;
+            connection.Gate?.OnAbandoned(this);
+        }
+    }
 
     public void ReleaseRequest()
     {

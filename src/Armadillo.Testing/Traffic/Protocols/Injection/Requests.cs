@@ -5,7 +5,7 @@ using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.RequestFailures;
 
-/// <summary>Selects the requests at which a failure point makes a server fail.</summary>
+/// <summary>Selects the requests at which a failure point makes a server fail, or the entries of a recording.</summary>
 /// <remarks>
 /// A selection looks at each statement of a request: an SQL statement, also a prepared one or a part of a batch, a command, a query or a
 /// document. It sees what the client sends, and not what views, triggers, procedures and foreign keys make of that. What concerns only the
@@ -38,7 +38,13 @@ public sealed class Requests
     internal bool RunsUserCode { get; private init; }
 
     /// <summary>Whether it has a name with a dot or quotes, which a key may have, but hardly a table.</summary>
-    internal bool HasQualifiedName { get; private init; }
+    internal bool HasQualifiedName => Unqualified is not null;
+
+    /// <summary>The same selection without schemas and quotes; null when it has none.</summary>
+    internal Requests? Unqualified { get; private init; }
+
+    /// <summary>Returns whether it might select a statement of which only the server knows what it reads and writes.</summary>
+    internal Func<ProtocolRequest, RequestStatement, bool> MightSelectOpaque { get => field ?? _matches; private init; }
 
     /// <summary>Selects the statements that read a table, a collection or a key.</summary>
     /// <param name="name">
@@ -114,12 +120,16 @@ public sealed class Requests
             $"{this} and {other}", (request, statement) => _matches(request, statement) && other._matches(request, statement))
         {
             RunsUserCode = RunsUserCode || other.RunsUserCode,
-            HasQualifiedName = HasQualifiedName || other.HasQualifiedName,
+            Unqualified = HasQualifiedName || other.HasQualifiedName ? (Unqualified ?? this).And(other.Unqualified ?? other) : null,
+            MightSelectOpaque = (request, statement) =>
+                MightSelectOpaque(request, statement) && other.MightSelectOpaque(request, statement),
         };
     }
 
     /// <summary>Returns a description, for example <c>writes of orders</c>.</summary>
     public override string ToString() => _description;
+
+    internal bool Selects(ProtocolRequest request, RequestStatement statement) => _matches(request, statement);
 
     /// <summary>Returns the positions of the selected ones among the new statements of a request.</summary>
     internal List<int> Select(ProtocolRequest request)
@@ -146,12 +156,14 @@ public sealed class Requests
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var kind = isWrite ? "writes" : "reads";
+        var plainName = name.Split(['.', '"', '`'], StringSplitOptions.RemoveEmptyEntries).LastOrDefault(name);
         var isPattern = name.Contains('*', StringComparison.Ordinal);
         return new Requests(
             name == "*" ? kind : $"{kind} of {name}",
             (request, statement) => Matches(statement) && !(isPattern && DriverQueries.Include(request)))
         {
-            HasQualifiedName = name.AsSpan().ContainsAny(".\"`"),
+            Unqualified = plainName == name ? null : Accessing(plainName, isWrite),
+            MightSelectOpaque = static (_, _) => true,
         };
 
         bool Matches(RequestStatement statement)

@@ -33,6 +33,18 @@ public sealed record RequestStatement(StatementOperation Operation)
     /// <summary>Whether the statement is SQL, so that findings give advice for SQL. Default: no.</summary>
     public bool IsSql { get; init; }
 
+    /// <summary>
+    /// The statement with <c>?</c> in place of each value, which recordings show and compare. Default: none, so they derive it from the
+    /// source of SQL, from the address of an HTTP request, or else from the name of the request.
+    /// </summary>
+    public string? Shape { get; init; }
+
+    /// <summary>Whether the statement fetches further results of an earlier one, and so is no repetition. Default: no.</summary>
+    public bool ContinuesCursor { get; init; }
+
+    /// <summary>Whether it is SQL in the dialect with backslashes in strings.</summary>
+    internal bool HasBackslashEscapes { get; init; }
+
     /// <summary>Whether its words without quotes are known to be keywords and names, so that none is a secret.</summary>
     internal bool HasOnlyQuotedStrings { get; init; }
 

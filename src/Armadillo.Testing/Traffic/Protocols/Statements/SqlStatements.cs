@@ -48,6 +48,8 @@ internal static class SqlStatements
             statements.Add(Read(tokens, terms) with
             {
                 Source = source,
+                HasBackslashEscapes = hasBackslashEscapes,
+                ContinuesCursor = tokens[0].Equals("FETCH", StringComparison.OrdinalIgnoreCase),
                 Outline = SqlOutline.Write(sql, terms),
                 EmbeddedValues = ListEmbeddedValues(source, hasBackslashEscapes),
             });

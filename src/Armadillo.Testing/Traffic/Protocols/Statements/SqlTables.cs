@@ -19,14 +19,15 @@ internal sealed class SqlTables
         [.. _clauseEnds, "WHERE", "HAVING", "WINDOW", "EXCEPT", "INTERSECT", "INTO", "UPDATE", "INSERT"];
 
     private readonly List<SqlTerm> _terms;
-    private readonly List<string> _words;
+    private readonly Dictionary<int, SqlWrite> _writes;
 
     /// <summary>The words that a table follows in the join of an UPDATE or DELETE, which has been read as a whole.</summary>
     private readonly HashSet<int> _joined = [];
 
     public SqlTables(List<SqlTerm> terms, StatementOperation operation)
     {
-        (_terms, _words) = (terms, terms.ConvertAll(term => term.Word));
+        _terms = terms;
+        _writes = SqlWrite.FindAll(terms.ConvertAll(term => term.Word));
         var clauses = FindClauses().Take(MaxClauses + 1).ToList();
         Accesses = [.. clauses.Take(MaxClauses).SelectMany(clause => ReadClause(clause, operation))];
         IsComplete = clauses.Count <= MaxClauses;
@@ -109,8 +110,7 @@ internal sealed class SqlTables
                     yield return index;
                 }
             }
-            else if (SqlSummary.IsWritingVerb(_words, index) || (index == 0 && term.Is("TABLE"))
-                || (Is(0, "LOAD") && term.Is("INTO")))
+            else if (_writes.ContainsKey(index) || (index == 0 && term.Is("TABLE")))
             {
                 yield return index;
             }
@@ -124,40 +124,27 @@ internal sealed class SqlTables
             return [];
         }
 
-        if (SqlJoinedWrite.Find(_terms, start) is { } joined)
-        {
-            return ReadJoinedWrite(joined, start);
-        }
-
-        if (Is(start, "TRUNCATE"))
-        {
-            return ListTables(start).Select(table => new TableAccess(TableAccessKind.OtherWrite, table) { Filter = "" });
-        }
-
-        if (Is(start, "FROM", "JOIN", "USING", "TABLE"))
+        if (!_writes.TryGetValue(start, out var write))
         {
             var tables = ListTables(start);
             var read = WithFilter(new TableAccess(TableAccessKind.Read, ""), start);
             return tables.Select(table => read with { Table = table });
         }
 
-        if (SqlSummary.FindTable(_words, start) is not { } target)
+        if (write.Join is { } joined)
         {
-            return [];
+            return ReadJoinedWrite(joined, start);
         }
 
-        var access = new TableAccess(TableAccessKind.OtherWrite, target) { Filter = "" };
-        return
-        [
-            _words[start].ToUpperInvariant() switch
-            {
-                "INSERT" => WithInsertedValues(access with { Kind = TableAccessKind.Insert }, start),
-                "UPDATE" => WithAssignments(WithFilter(access with { Kind = TableAccessKind.Update }, start), start),
-                "DELETE" => WithFilter(access with { Kind = TableAccessKind.Delete }, start),
-                "COPY" when operation == StatementOperation.Read => access with { Kind = TableAccessKind.Read },
-                _ => access,
-            },
-        ];
+        var accesses = write.Tables.Select(table => new TableAccess(TableAccessKind.OtherWrite, table) { Filter = "" });
+        return accesses.Select(access => write.Verb switch
+        {
+            "INSERT" => WithInsertedValues(access with { Kind = TableAccessKind.Insert }, start),
+            "UPDATE" => WithAssignments(WithFilter(access with { Kind = TableAccessKind.Update }, start), start),
+            "DELETE" => WithFilter(access with { Kind = TableAccessKind.Delete }, start),
+            "COPY" when operation == StatementOperation.Read => access with { Kind = TableAccessKind.Read },
+            _ => access,
+        });
     }
 
     private List<TableAccess> ReadJoinedWrite(SqlJoinedWrite joined, int verb)

@@ -1,0 +1,3 @@
+using Armadillo.Testing;
+
+[assembly: ArmadilloTestFramework]

@@ -1,0 +1,35 @@
+using System.Globalization;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Redis.Wire;
+
+/// <summary>The first line of a reply.</summary>
+/// <param name="Type">Its first character.</param>
+/// <param name="Header">The rest: a length, or the content of a simple value.</param>
+internal readonly record struct RespHead(char Type, string Header)
+{
+    public bool IsNull => Type == '_' || (Type is '$' or '*' && Header == "-1");
+
+    public string? ErrorCode => Type is '-' or '!' ? Header.Split(' ')[0] : null;
+
+    /// <summary>Returns the number of values in the reply. The single value that a write returns does not say what has changed.</summary>
+    public long? CountValues(RequestKind kind)
+    {
+        if (!IsNull && Type is '*' or '~' or '%')
+        {
+            return long.Parse(Header, CultureInfo.InvariantCulture);
+        }
+
+        if (kind != RequestKind.Read)
+        {
+            return null;
+        }
+
+        return Type switch
+        {
+            _ when IsNull => 0,
+            '$' or '=' => 1,
+            _ => null,
+        };
+    }
+}

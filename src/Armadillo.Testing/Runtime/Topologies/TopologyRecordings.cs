@@ -1,0 +1,116 @@
+using Armadillo.Testing.Instances;
+using Armadillo.Testing.Links;
+using Armadillo.Testing.Native;
+using Armadillo.Testing.Recordings;
+
+namespace Armadillo.Testing.Topologies;
+
+/// <summary>Decides which links of a topology a recording watches, and checks that its applications do not go around them.</summary>
+internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
+{
+    public async Task<RequestRecording> RecordAsync(
+        IReadOnlyList<Instance>? servers, string? database, Func<Task> action, RecordingOptions? options)
+    {
+        ArgumentNullException.ThrowIfNull(action);
+        var links = GetLinks(isForOneDatabase: database is not null);
+        var scope = CreateScope(links, servers, database);
+        using var recorder = new ActionRecorder(links, scope, options ?? new RecordingOptions());
+        await recorder.RunAsync(action, [.. topology.Activity.Hosts]).ConfigureAwait(false);
+        if (FindBypass(links, scope) is { } bypass)
+        {
+            recorder.Kept.AddGap(bypass);
+        }
+
+        return recorder.ToRecording(topology.Parts.Secrets);
+    }
+
+    private static IEnumerable<LinkTarget> ListTargets(TopologyLinks links, Instance server)
+    {
+        if (server.Plan.Upstream?.Obstacle is { } obstacle)
+        {
+            throw new InvalidOperationException($"The requests to {server.Name} cannot be recorded, because {obstacle}.");
+        }
+
+        // A kit's server may have further ports for other uses.
+        var targets = links.Callers.Endpoints.Where(endpoint => endpoint.Name == server.Name).SelectMany(endpoint => endpoint.Targets)
+            .Where(target => target.Protocol is not null || server.Plan.Spec.CreateProtocol is null).ToList();
+        if (targets.Count == 0 && server.Plan.Spec.CreateProtocol is not null)
+        {
+            throw new InvalidOperationException($"The requests to {server.Name} cannot be recorded, because it has no link.");
+        }
+
+        return targets;
+    }
+
+    private TopologyLinks GetLinks(bool isForOneDatabase)
+    {
+        if (!topology.Plan.Spec.ObservesConnections || topology.Parts.Links is not { } links)
+        {
+            throw new InvalidOperationException(
+                $"The connections of '{topology.Name}' are not observed, so their requests cannot be recorded. Put [ObserveConnections] on "
+                + "the class of the fixture, on the test class or on the assembly.");
+        }
+
+        ObjectDisposedException.ThrowIf(links.IsClosed, topology);
+        if (topology.Parts.Use.IsShared && !isForOneDatabase)
+        {
+            throw new InvalidOperationException(
+                $"Tests use '{topology.Name}' in parallel, so a recording would have the requests of others. Call RecordRequestsAsync on "
+                + "the test's own database, or put [ExclusiveAccess] on the test class.");
+        }
+
+        return links;
+    }
+
+    private RecordingScope CreateScope(TopologyLinks links, IReadOnlyList<Instance>? chosen, string? database)
+    {
+        var targets = new List<LinkTarget>();
+        foreach (var instance in chosen ?? topology.Instances)
+        {
+            // The test's call to its application is the action itself.
+            var isEntryPoint = chosen is null && Dependents.IsPureClient(topology, instance);
+            targets.AddRange(ListTargets(links, instance).Where(target => !(isEntryPoint && target.IsForTests)));
+        }
+
+        if (targets.Count == 0)
+        {
+            throw new InvalidOperationException("There is nothing to record, because none of these servers has a TCP port with a link.");
+        }
+
+        var servers = topology.Instances.Where(IsServer).ToList();
+        var withPeers = servers.Where(one => servers.Exists(other => other != one && Dependents.AreRelated(topology, one, other)));
+        return new RecordingScope(targets, database)
+        {
+            Servers = servers.Select(server => server.Name).ToHashSet(),
+            ServersWithPeers = withPeers.Select(server => server.Name).ToHashSet(),
+        };
+    }
+
+    /// <summary>A job, such as an import, is a client although it is no application.</summary>
+    private bool IsServer(Instance instance) => !Dependents.IsPureClient(topology, instance) && !instance.Plan.Spec.RunsToCompletion;
+
+    /// <returns>Null when there is no sign of a connection without a link.</returns>
+    private string? FindBypass(TopologyLinks links, RecordingScope scope)
+    {
+        var applications = topology.Instances.Where(instance => Dependents.IsPureClient(topology, instance)).ToList();
+        if (applications.Count == 0)
+        {
+            return null;
+        }
+
+        if (applications.Find(instance => instance.Plan.Allocation is { IsInContainer: true, ListenAddress: "0.0.0.0" }) is { } isolated)
+        {
+            return $"{isolated.Name} reaches its servers through the network of its container. Put it on the host's network.";
+        }
+
+        foreach (var (caller, direct) in FileErrors.ReadOr([], () => HostPlatform.IsLinux ? links.Callers.FindDirectConnections() : []))
+        {
+            if (!scope.Servers.Contains(caller.Name) && scope.Targets.Any(target => target.Address.Port == direct.Port))
+            {
+                return $"{caller.Name} is connected to {direct.Server} without its link. Give it {{{direct.Server}:address}}.";
+            }
+        }
+
+        return null;
+    }
+}

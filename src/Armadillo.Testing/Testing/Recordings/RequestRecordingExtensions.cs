@@ -1,0 +1,63 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Recordings;
+
+namespace Armadillo.Testing;
+
+/// <summary>Lets a test see the requests that its code sends to servers. The fixture needs <c>[ObserveConnections]</c>.</summary>
+public static class RequestRecordingExtensions
+{
+    /// <summary>Runs an action, and returns the statements that have arrived at the fixture's servers meanwhile.</summary>
+    /// <remarks>
+    /// The queries with which a driver connects are left out, and so are the library's own. So is the background work of an application in
+    /// the test process, if its driver traces commands.
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// var sent = await shop.RecordRequestsAsync(() => client.GetStringAsync("/orders"));
+    /// sent.AssertAtMost(3, Requests.Reading());
+    /// </code>
+    /// </example>
+    /// <param name="target">What gets the requests.</param>
+    /// <param name="action">The code under test. An exception of it is passed on.</param>
+    /// <param name="options">The options. Default: the defaults of <see cref="RecordingOptions"/>.</param>
+    /// <exception cref="InvalidOperationException">The connections are not observed, or other tests use them in parallel.</exception>
+    public static Task<RequestRecording> RecordRequestsAsync(
+        this ITopologyFixture target, Func<Task> action, RecordingOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        return target.Topology.RecordRequestsAsync(action, options);
+    }
+
+    /// <summary>Runs an action, and returns the statements that have arrived at the topology's servers meanwhile.</summary>
+    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/*[not(self::summary)]"/>
+    public static Task<RequestRecording> RecordRequestsAsync(this Topology target, Func<Task> action, RecordingOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        return target.Parts.Host.Recordings.RecordAsync(servers: null, database: null, action, options);
+    }
+
+    /// <summary>Runs an action, and returns the statements that have arrived at the instance meanwhile.</summary>
+    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/*[not(self::summary)]"/>
+    public static Task<RequestRecording> RecordRequestsAsync(this Instance target, Func<Task> action, RecordingOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        return target.Parts.Host.Recordings.RecordAsync([target], database: null, action, options);
+    }
+
+    /// <summary>
+    /// Runs an action, and returns the statements that have arrived at a kit's server or database meanwhile. Tests that record their own
+    /// databases still run in parallel.
+    /// </summary>
+    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/*[not(self::summary)]"/>
+    public static Task<RequestRecording> RecordRequestsAsync(
+        this IRecordableResource target, Func<Task> action, RecordingOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        if (target.RecordedServers is not [var first, ..] servers)
+        {
+            throw new InvalidOperationException("This database cannot be recorded. Take it from a fixture that has started.");
+        }
+
+        return first.Parts.Host.Recordings.RecordAsync(servers, target.RecordedDatabase, action, options);
+    }
+}

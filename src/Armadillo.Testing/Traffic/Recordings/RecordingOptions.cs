@@ -1,0 +1,22 @@
+namespace Armadillo.Testing.Recordings;
+
+/// <summary>The options of <c>RecordRequestsAsync</c>.</summary>
+public sealed class RecordingOptions
+{
+    /// <summary>
+    /// Whether the recording keeps what an application's workers send meanwhile. Set it if the action hands work to a worker, and waits
+    /// for it. Default: no.
+    /// </summary>
+    public bool IncludeBackgroundWork { get; init; }
+
+    /// <summary>The most statements that may arrive, including background work. Must be positive. Default: 200,000.</summary>
+    public int MaxCount
+    {
+        get;
+        init
+        {
+            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(value);
+            field = value;
+        }
+    } = 200_000;
+}

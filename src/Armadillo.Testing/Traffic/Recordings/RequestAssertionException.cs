@@ -1,0 +1,10 @@
+namespace Armadillo.Testing.Recordings;
+
+/// <summary>An assertion of a <see cref="RequestRecording"/> has failed. The message groups the statements.</summary>
+public sealed class RequestAssertionException : Exception
+{
+    internal RequestAssertionException(string message)
+        : base(message)
+    {
+    }
+}

@@ -1,0 +1,129 @@
+using System.Collections;
+using System.Globalization;
+using Armadillo.Testing.RequestFailures;
+
+namespace Armadillo.Testing.Recordings;
+
+/// <summary>The statements that have arrived at some servers, in their order. Get one from <c>RecordRequestsAsync</c>.</summary>
+/// <remarks>
+/// If a connection could not be read or a limit was passed, every member throws an <see cref="InvalidOperationException"/> with the cause.
+/// </remarks>
+public sealed class RequestRecording : IReadOnlyList<SentRequest>
+{
+    private readonly Lazy<RecordingContent> _content;
+
+    internal RequestRecording(Func<RecordingContent> read) => _content = new Lazy<RecordingContent>(read);
+
+    /// <summary>The number of entries.</summary>
+    public int Count => Entries.Count;
+
+    /// <summary>The number of statements that were left out, because an application's background work has sent them.</summary>
+    public int BackgroundCount => _content.Value.BackgroundCount;
+
+    /// <summary>Whether the caller of an entry is not known, so that the recording has everything from that client.</summary>
+    public bool MayIncludeBackgroundWork => _content.Value.UnattributedServers.Count > 0;
+
+    private List<SentRequest> Entries => _content.Value.Entries;
+
+    /// <summary>The entry at a position.</summary>
+    /// <param name="index">The position, from 0.</param>
+    public SentRequest this[int index] => Entries[index];
+
+    /// <summary>Returns the selected entries.</summary>
+    /// <param name="requests">The selection, for example <c>Requests.Writing("orders")</c>.</param>
+    /// <exception cref="InvalidOperationException">
+    /// No entry is selected, but one may read or write what it does not name, as a procedure does. <see cref="Except"/> leaves it out.
+    /// </exception>
+    public RequestRecording Where(Requests requests)
+    {
+        ArgumentNullException.ThrowIfNull(requests);
+        ThrowIfQualified(requests);
+        var selected = Entries.FindAll(entry => entry.IsSelectedBy(requests));
+        if (selected.Count == 0 && Entries.FindAll(entry => entry.IsOpaque && entry.MightBeSelectedBy(requests)) is [_, ..] opaque)
+        {
+            throw new InvalidOperationException(Describe($"The recording cannot show that there were no {requests}:", opaque, requests));
+        }
+
+        return With(selected);
+    }
+
+    /// <summary>Returns the entries that are not selected.</summary>
+    /// <param name="requests">The selection, for example <c>Requests.Reading("settings")</c>.</param>
+    public RequestRecording Except(Requests requests)
+    {
+        ArgumentNullException.ThrowIfNull(requests);
+        return With(Entries.FindAll(entry => !entry.IsSelectedBy(requests)));
+    }
+
+    /// <summary>Fails if there are more entries than a limit.</summary>
+    /// <param name="count">The limit, 0 or more.</param>
+    /// <param name="requests">The entries that count. A procedure counts as a read and as a write. Default: all.</param>
+    /// <exception cref="RequestAssertionException">There are more.</exception>
+    public void AssertAtMost(int count, Requests? requests = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        var counted = ListCounted(requests);
+        if (counted.Count > count)
+        {
+            var subject = requests is null ? "statements" : $"statements ({requests})";
+            var heading = string.Create(
+                CultureInfo.InvariantCulture, $"Too many {subject}: expected at most {count}, found {counted.Count}.");
+            throw new RequestAssertionException(Describe(heading, counted, requests));
+        }
+    }
+
+    /// <summary>
+    /// Fails if a server has got a statement more than once, with the same or with other values. Begins, commits, rollbacks and the fetches
+    /// of a cursor may repeat.
+    /// </summary>
+    /// <inheritdoc cref="AssertAtMost" path="/param[@name='requests']"/>
+    /// <exception cref="RequestAssertionException">A statement is repeated.</exception>
+    public void AssertNoRepeats(Requests? requests = null)
+    {
+        var repeated = RecordingText.Group(ListCounted(requests).Where(entry => entry.CanBeRepetition))
+            .Where(group => group.Count > 1).SelectMany(group => group).ToList();
+        if (repeated.Count > 0)
+        {
+            throw new RequestAssertionException(Describe("These statements are repeated:", repeated, requests));
+        }
+    }
+
+    /// <summary>Returns one line for each entry. The text has no values, durations or lines of source, so it suits a snapshot.</summary>
+    public override string ToString() => RecordingText.List(_content.Value);
+
+    /// <inheritdoc/>
+    public IEnumerator<SentRequest> GetEnumerator() => Entries.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private List<SentRequest> ListCounted(Requests? requests)
+    {
+        if (requests is null)
+        {
+            return Entries;
+        }
+
+        ThrowIfQualified(requests);
+        return Entries.FindAll(entry => entry.MightBeSelectedBy(requests));
+    }
+
+    /// <summary>Such a name selects no table, so an assertion about it could never fail. A key may have a dot, though.</summary>
+    private void ThrowIfQualified(Requests requests)
+    {
+        if (requests.Unqualified is { } plain
+            && Entries.Exists(entry => entry.Statement.IsSql && entry.IsSelectedBy(plain))
+            && !Entries.Exists(entry => entry.IsSelectedBy(requests)))
+        {
+            throw new ArgumentException($"Name a table without its schema and quotes: '{plain}', not '{requests}'.", nameof(requests));
+        }
+    }
+
+    private RequestRecording With(List<SentRequest> entries)
+    {
+        var content = _content.Value with { Entries = entries };
+        return new RequestRecording(() => content);
+    }
+
+    private string Describe(string heading, List<SentRequest> entries, Requests? requests) =>
+        RecordingText.DescribeFailure(heading, _content.Value with { Entries = entries }, requests);
+}

@@ -1,0 +1,108 @@
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.CallSites;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.RequestFailures;
+
+namespace Armadillo.Testing.Recordings;
+
+/// <summary>
+/// One entry of a recording: an SQL statement, a command, a message or an HTTP request. A batch has an entry for each statement.
+/// </summary>
+public sealed class SentRequest
+{
+    private readonly ProtocolRequest _request;
+    private readonly int _index;
+    private readonly bool _keepsStatements;
+
+    internal SentRequest(string server, ProtocolRequest request, int index, bool keepsStatements)
+    {
+        Server = server;
+        _request = request;
+        _index = index;
+        _keepsStatements = keepsStatements;
+    }
+
+    /// <summary>The name of the server.</summary>
+    public string Server { get; }
+
+    /// <summary>The statement without its values, comments and secrets, for example <c>DELETE FROM orders WHERE id = ?</c>.</summary>
+    public string Text => Shape.Text;
+
+    /// <summary>
+    /// The statement with its source, tables and values, in which nothing is hidden. For an HTTP request with several documents, it is that
+    /// of the first.
+    /// </summary>
+    public RequestStatement Statement => Request.NewStatements[_index];
+
+    /// <summary>The number of its transaction within the recording, from 1; <see langword="null"/> if it commits by itself.</summary>
+    public int? Transaction { get; internal init; }
+
+    /// <summary>
+    /// The time from its arrival at the link to the response, which the statements of a batch share; <see langword="null"/> without a
+    /// response.
+    /// </summary>
+    public TimeSpan? Duration { get; internal init; }
+
+    /// <summary>The server's code for its error, such as <c>23505</c>; <see langword="null"/> for none.</summary>
+    public string? ErrorCode => Outcome.ErrorCode;
+
+    /// <summary>
+    /// The number of rows, documents or values that it has changed, or else returned; <see langword="null"/> if the response does not say.
+    /// </summary>
+    public long? RowCount => Outcome.RowCount;
+
+    /// <summary>Whether the server has not run it, for example because an earlier statement of its batch has failed.</summary>
+    public bool WasSkipped => Outcome.WasSkipped;
+
+    /// <summary>The line that has sent it, such as <c>Orders.cs:41</c>; <see langword="null"/> if that is not known.</summary>
+    public string? SourceLine => Site?.Label;
+
+    internal StatementShape Shape { get; init; } = null!;
+
+    internal StatementOutcome Outcome { get; init; } = StatementOutcome.Uncounted;
+
+    internal CallSite? Site { get; init; }
+
+    internal bool CanBeRepetition { get; init; }
+
+    /// <summary>Whether only the server knows what it reads and writes, as for a procedure.</summary>
+    internal bool IsOpaque { get; init; }
+
+    private ProtocolRequest Request => _keepsStatements ? _request : _request.Copy();
+
+    /// <summary>Returns a line that is the same in every run, for example <c>db: DELETE FROM orders WHERE id = ? [1 row]</c>.</summary>
+    public override string ToString()
+    {
+        var line = new StringBuilder(Server);
+        if (Transaction is { } number)
+        {
+            line.Append(CultureInfo.InvariantCulture, $" (transaction {number})");
+        }
+
+        line.Append(": ").Append(Text);
+        return DescribeOutcome() is { } outcome ? $"{line} [{outcome}]" : line.ToString();
+    }
+
+    internal bool IsSelectedBy(Requests requests) => Matches(requests.Selects);
+
+    internal bool MightBeSelectedBy(Requests requests) => IsOpaque ? Matches(requests.MightSelectOpaque) : IsSelectedBy(requests);
+
+    private bool Matches(Func<ProtocolRequest, RequestStatement, bool> matches)
+    {
+        var request = Request;
+        return request.HttpTarget is null
+            ? matches(request, request.NewStatements[_index])
+            : request.NewStatements.Any(statement => matches(request, statement));
+    }
+
+    private string? DescribeOutcome() => Outcome switch
+    {
+        { ErrorCode: { } code } => $"error {code}",
+        { WasSkipped: true } => "skipped",
+        { RowCount: 1 } => "1 row",
+        { RowCount: { } count } => string.Create(CultureInfo.InvariantCulture, $"{count} rows"),
+        _ when Duration is null && _request.HasResponse => "no response",
+        _ => null,
+    };
+}

@@ -1,0 +1,80 @@
+using MongoDB.Bson;
+using MongoDB.Driver;
+
+namespace Armadillo.Testing.MongoDb.Tests;
+
+[Needs("mongod")]
+[Slow]
+public sealed class RecordingTests(TestMongoDb database) : IClassFixture<ObservedMongoDb>, IDisposable
+{
+    private readonly MongoClient _client = new(database.ConnectionString);
+
+    private IMongoDatabase Shop => _client.GetDatabase(database.Name);
+
+    private IMongoCollection<BsonDocument> Orders => Shop.GetCollection<BsonDocument>("orders");
+
+    public void Dispose() => _client.Dispose();
+
+    [Fact]
+    public async Task A_recording_agrees_with_the_profiler()
+    {
+        await Shop.CreateCollectionAsync("orders");
+        await Shop.RunCommandAsync<BsonDocument>("{ profile: 2 }");
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await Orders.InsertManyAsync(Enumerable.Range(1, 5).Select(id => new BsonDocument("_id", id)));
+            await Orders.Find("{ _id: { $gt: 0 } }", new FindOptions { BatchSize = 2 }).ToListAsync();
+            await Assert.ThrowsAnyAsync<MongoBulkWriteException>(() => Orders.BulkWriteAsync([Set("a"), Set("_id"), Set("b")]));
+            await Orders.DeleteManyAsync("{ _id: { $in: [1, 2] } }");
+        });
+
+        await Shop.RunCommandAsync<BsonDocument>("{ profile: 0 }");
+        var profile = await Shop.GetCollection<BsonDocument>("system.profile").Find($"{{ ns: '{database.Name}.orders' }}").ToListAsync();
+        Assert.Equal(
+            profile.Select(Describe),
+            sent.Where(entry => !entry.WasSkipped).Select(entry => $"{entry.Text.Split(' ')[0]} {entry.RowCount}"));
+        Assert.Equal(
+            """
+            mongodb: insert orders { _id: ? } [5 rows]
+            mongodb: find orders { _id: { $gt: ? } } [2 rows]
+            mongodb: getMore [2 rows]
+            mongodb: getMore [1 row]
+            mongodb: update orders { _id: ? } { $set: { a: ? } }
+            mongodb: update orders { _id: ? } { $set: { _id: ? } } [error 66]
+            mongodb: update orders { _id: ? } { $set: { b: ? } } [skipped]
+            mongodb: delete orders { _id: { $in: [?] } } [2 rows]
+            """,
+            string.Join('\n', sent));
+        sent.AssertNoRepeats();
+
+        static UpdateOneModel<BsonDocument> Set(string field) => new("{ _id: 1 }", $"{{ $set: {{ {field}: 9 }} }}");
+
+        static string Describe(BsonDocument entry) => entry["op"].AsString switch
+        {
+            "insert" => $"insert {entry["ninserted"]}",
+            "query" => $"find {entry["nreturned"]}",
+            "getmore" => $"getMore {entry["nreturned"]}",
+            "remove" => $"delete {entry["ndeleted"]}",
+            var other => $"{other} ",
+        };
+    }
+
+    [Fact]
+    public async Task A_commit_has_the_transaction_of_its_commands_and_a_long_response_no_count()
+    {
+        await Orders.InsertManyAsync([new BsonDocument("note", new string('x', 100_000)), []]);
+        using var session = await _client.StartSessionAsync();
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await Orders.Find("{}").ToListAsync();
+            session.StartTransaction();
+            await Orders.DeleteManyAsync(session, "{}");
+            await session.CommitTransactionAsync();
+        });
+
+        Assert.Equal([null, 1, 1], sent.Select(entry => entry.Transaction));
+        Assert.Equal([null, 2, null], sent.Select(entry => entry.RowCount));
+    }
+}

@@ -1,0 +1,100 @@
+using System.Threading.Channels;
+using Armadillo.Testing.Postgres.Tests.FailurePoints;
+using Armadillo.Testing.RequestFailures;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Npgsql;
+using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;
+
+namespace Armadillo.Testing.Postgres.Tests.Recordings;
+
+[Needs("pgbouncer")]
+public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<ObservedBank>, IAsyncLifetime
+{
+    private readonly Channel<Action> _jobs = Channel.CreateUnbounded<Action>();
+    private IHost? _host;
+
+    public async Task InitializeAsync()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Configuration["Database"] = database.ConnectionString;
+        builder.Services.AddHostedService(_ => new Worker(_jobs));
+        _host = builder.Build();
+        await _host.StartAsync();
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _host!.StopAsync();
+        _host.Dispose();
+    }
+
+    [Theory]
+    [InlineData(false, 1, 3)]
+    [InlineData(true, 4, 0)]
+    public async Task A_transaction_of_a_worker_is_left_out_with_its_untraced_commit(bool includes, int count, int backgroundCount)
+    {
+        var sent = await database.RecordRequestsAsync(
+            () => Task.WhenAll(database.ExecuteAsync(Order), RunInWorkerAsync(PayAsync)), new() { IncludeBackgroundWork = includes });
+
+        Assert.Equal((count, backgroundCount, includes), (sent.Count, sent.BackgroundCount, sent.MayIncludeBackgroundWork));
+
+        async Task PayAsync()
+        {
+            await using var connection = await OpenAsync(database.ConnectionString);
+            await using var transaction = await connection.BeginTransactionAsync();
+            await RunAsync(connection, Payment);
+            await transaction.CommitAsync();
+        }
+    }
+
+    [Fact]
+    public async Task Work_without_an_execution_context_stays_in_and_the_recording_says_so()
+    {
+        var sent = await database.RecordRequestsAsync(() =>
+        {
+            using var _ = ExecutionContext.SuppressFlow();
+            return Task.Run(() => database.ExecuteAsync(Order));
+        });
+
+        Assert.Single(sent);
+        Assert.Contains("Background work is included for postgres", sent.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task No_statement_is_lost_on_a_connection_that_the_action_shares_with_a_worker()
+    {
+        await using var source = NpgsqlDataSource.Create($"{database.ConnectionString};Multiplexing=true;Maximum Pool Size=1");
+
+        var sent = await database.RecordRequestsAsync(() => Task.WhenAll(RunInWorkerAsync(() => SendAsync(Payment)), SendAsync(Order)));
+
+        Assert.Equal(100, sent.Where(Requests.Writing("orders")).Count);
+
+        async Task SendAsync(string sql)
+        {
+            for (var count = 0; count < 100; count++)
+            {
+                await using var command = source.CreateCommand(sql);
+                await command.ExecuteNonQueryAsync();
+            }
+        }
+    }
+
+    private async Task RunInWorkerAsync(Func<Task> job)
+    {
+        var started = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _jobs.Writer.WriteAsync(() => started.SetResult(job()));
+        await started.Task.Unwrap();
+    }
+
+    private sealed class Worker(ChannelReader<Action> jobs) : BackgroundService
+    {
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            await foreach (var job in jobs.ReadAllAsync(stoppingToken))
+            {
+                job();
+            }
+        }
+    }
+}

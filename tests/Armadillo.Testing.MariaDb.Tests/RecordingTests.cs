@@ -1,3 +1,5 @@
+using System.Data;
+using Armadillo.Testing.RequestFailures;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Tests;
@@ -68,6 +70,30 @@ public sealed class RecordingTests(TestMariaDb database) : IClassFixture<Observe
         });
 
         Assert.Equal([1, 1, 2], sent.Select(entry => entry.Transaction));
+    }
+
+    [Fact]
+    public async Task Chained_implicit_and_distributed_transactions_are_told_apart_and_write_nothing()
+    {
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            foreach (var sql in "BEGIN,COMMIT AND CHAIN,SELECT 1,BEGIN,COMMIT,XA START 'a',XA END 'a',XA ROLLBACK 'a'".Split(','))
+            {
+                await RunAsync(sql);
+            }
+        });
+
+        Assert.Equal([1, 1, 2, 3, 3, 4, 4, 4], sent.Select(entry => entry.Transaction));
+        sent.AssertAtMost(0, Requests.Writing());
+    }
+
+    [Fact]
+    public async Task The_lookup_of_a_procedure_by_the_driver_is_left_out()
+    {
+        await RunAsync("CREATE PROCEDURE settle() DELETE FROM orders");
+        await using var call = new MySqlCommand("settle", _connection) { CommandType = CommandType.StoredProcedure };
+
+        Assert.Equal("settle", Assert.Single(await database.RecordRequestsAsync(call.ExecuteNonQueryAsync)).Statement.Routine);
     }
 
     [Fact]

@@ -61,6 +61,23 @@ public sealed class RecordingTests(TestMongoDb database) : IClassFixture<Observe
     }
 
     [Fact]
+    public async Task A_command_that_is_sent_to_admin_belongs_to_the_database_that_it_changes()
+    {
+        await Orders.InsertOneAsync([]);
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await Shop.RenameCollectionAsync("orders", "sales");
+
+            // A server before version 8 refuses this command, which is recorded all the same.
+            var bulk = $"{{ bulkWrite: 1, ops: [{{ insert: 0, document: {{}} }}], nsInfo: [{{ ns: '{database.Name}.sales' }}] }}";
+            await Record.ExceptionAsync(() => _client.GetDatabase("admin").RunCommandAsync<BsonDocument>(bulk));
+        });
+
+        Assert.Equal(["renameCollection", "bulkWrite"], sent.Select(entry => entry.Text.Split(' ')[0]));
+    }
+
+    [Fact]
     public async Task A_commit_has_the_transaction_of_its_commands_and_a_long_response_no_count()
     {
         await Orders.InsertManyAsync([new BsonDocument("note", new string('x', 100_000)), []]);

@@ -58,6 +58,17 @@ public sealed class RecordingTests(RedisServer server, TestRedis database) : ICl
         await client.GetDatabase().PingAsync();
     }));
 
+    [Fact]
+    public async Task A_key_that_begins_with_a_value_is_hidden_as_a_whole()
+    {
+        await using var client = await ConnectionMultiplexer.ConnectAsync(database.ConnectionString);
+
+        var sent = await database.RecordRequestsAsync(() => client.GetDatabase().KeyDeleteAsync(["ann@example.org:cart", "{u17}:cart"]));
+
+        Assert.EndsWith(" ?", Assert.Single(sent).Text, StringComparison.Ordinal);
+        Assert.DoesNotContain(':', sent[0].Text);
+    }
+
     private async Task<List<string>> ReadCommandsAsync(StreamReader monitor, string last)
     {
         var commands = new List<string>();

@@ -46,6 +46,12 @@ internal static class CommandResponses
     /// <summary>Returns the outcome of each statement of a batch in which some have failed; otherwise none.</summary>
     public static StatementOutcome[] ReadBatch(OrderedDictionary<string, object> fields, ProtocolRequest request, bool isOrdered)
     {
+        // The writes have happened, so this is no error of the response, which sweeps would take for a refusal.
+        if (fields.GetValueOrDefault("writeConcernError") is byte[] concern && !fields.ContainsKey("writeErrors"))
+        {
+            return [.. request.Statements.Select(_ => new StatementOutcome(FindCode(BsonFields.Read(concern)), RowCount: null))];
+        }
+
         if (!fields.ContainsKey("writeErrors") || request.Statements.Count == 1)
         {
             return [];

@@ -248,6 +248,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
             Pattern = $"{name} {text.Shape}".TrimEnd(),
             Transaction = transaction,
             TransactionKey = transaction,
+            FurtherDatabases = NeedsDetails ? CommandNamespaces.ListDatabases(command, fields, sections ?? _tail) : [],
             IsOrdered = fields.GetValueOrDefault("ordered") is not 0L,
             TransactionRole = role,
             Footprint = GetFootprint(command, target, kind, takesSnapshot: fields.ContainsKey("startTransaction")),

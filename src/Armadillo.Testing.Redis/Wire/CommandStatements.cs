@@ -64,8 +64,10 @@ internal static class CommandStatements
     {
         // A client sends the text of a script first, and only its hash later.
         var name = command.Replace("EVALSHA", "EVAL", StringComparison.Ordinal);
-        var groups = keys.Select(key => key.Table.Contains(':', StringComparison.Ordinal) ? $"{CommandKinds.GetGroup(key.Table)}:?" : "?");
-        return string.Join(' ', groups.Distinct().Prepend(name));
+        return string.Join(' ', keys.Select(key => HideValues(key.Table)).Distinct().Prepend(name));
+
+        static string HideValues(string key) =>
+            key.Split(':', 2) is [var group, _] && group.All(letter => char.IsLetter(letter) || letter is '-' or '_') ? $"{group}:?" : "?";
     }
 
     private static IEnumerable<TableAccess> ListAccesses(string command, string[] words, RequestKind kind)

@@ -7,7 +7,7 @@ internal sealed class QueuedOutcomes
 {
     private const int MaxCount = 200_000;
 
-    private readonly List<(RequestKind Kind, string? ErrorCode)> _queued = [];
+    private readonly List<(string Command, string? ErrorCode)> _queued = [];
 
     /// <summary>The number of commands that the server has queued or refused since the MULTI.</summary>
     public int Count => _queued.Count;
@@ -17,7 +17,7 @@ internal sealed class QueuedOutcomes
     {
         if (request.IsQueued && _queued.Count < MaxCount)
         {
-            _queued.Add((CommandKinds.GetKind(request.Command), reply.ErrorCode));
+            _queued.Add((request.Command, reply.ErrorCode));
         }
 
         if (request.IsQueued || _queued.Count == 0)
@@ -27,7 +27,7 @@ internal sealed class QueuedOutcomes
 
         var outcomes = new List<StatementOutcome>();
         var position = 0;
-        foreach (var (kind, errorCode) in _queued)
+        foreach (var (command, errorCode) in _queued)
         {
             if (errorCode is not null)
             {
@@ -36,7 +36,7 @@ internal sealed class QueuedOutcomes
             else if (position < elements.Count)
             {
                 var element = elements[position++];
-                outcomes.Add(new StatementOutcome(element.ErrorCode, element.CountValues(kind)));
+                outcomes.Add(new StatementOutcome(element.ErrorCode, element.CountValues(command)));
             }
             else
             {

@@ -307,7 +307,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
         {
             // A stored value may look like an error or a count.
             ErrorCode = null,
-            RowCount = reply.CountValues(request.Kind),
+            RowCount = reply.CountValues(request.Command),
             Number = long.TryParse(value, CultureInfo.InvariantCulture, out var number) ? number : null,
             StatementOutcomes = outcomes,
             HasEffect = request.MayHaveEffect && !(request.IsConditional && isEmpty),

@@ -13,14 +13,20 @@ internal readonly record struct RespHead(char Type, string Header)
     public string? ErrorCode => Type is '-' or '!' ? Header.Split(' ')[0] : null;
 
     /// <summary>Returns the number of values in the reply. The single value that a write returns does not say what has changed.</summary>
-    public long? CountValues(RequestKind kind)
+    public long? CountValues(string command)
     {
+        if (command.EndsWith("SCAN", StringComparison.Ordinal))
+        {
+            // Its two elements are a cursor and a list.
+            return null;
+        }
+
         if (!IsNull && Type is '*' or '~' or '%')
         {
             return long.Parse(Header, CultureInfo.InvariantCulture);
         }
 
-        if (kind != RequestKind.Read)
+        if (CommandKinds.GetKind(command) != RequestKind.Read)
         {
             return null;
         }

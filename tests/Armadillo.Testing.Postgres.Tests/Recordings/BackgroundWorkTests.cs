@@ -1,6 +1,9 @@
 using System.Threading.Channels;
 using Armadillo.Testing.Postgres.Tests.FailurePoints;
 using Armadillo.Testing.RequestFailures;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
@@ -78,6 +81,32 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
                 await command.ExecuteNonQueryAsync();
             }
         }
+    }
+
+    [Fact]
+    public async Task The_work_of_a_request_that_was_already_open_stays_in()
+    {
+        var mayGoOn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseTestServer();
+        await using var app = builder.Build();
+        app.Run(async context =>
+        {
+            await context.Response.WriteAsync("begun");
+            await mayGoOn.Task;
+            await database.ExecuteAsync(Order);
+        });
+        await app.StartAsync();
+        await using var stream = await app.GetTestClient().GetStreamAsync("/");
+
+        var sent = await database.RecordRequestsAsync(() =>
+        {
+            mayGoOn.SetResult();
+            return stream.CopyToAsync(Stream.Null);
+        });
+
+        await app.StopAsync();
+        Assert.Single(sent);
     }
 
     private async Task RunInWorkerAsync(Func<Task> job)

@@ -83,6 +83,22 @@ public sealed class DatabaseRecordingTests(ObservedBank bank, TestDatabase datab
         Assert.Empty(sent.Where(Requests.Commit));
     }
 
+    [Theory]
+    [InlineData("SELECT to_tsvector('a') @@ to_tsquery('a')", 1)]
+    [InlineData("SELECT FROM orders; SELECT FROM pg_type", 2)]
+    public async Task A_query_that_resembles_those_of_a_driver_stays_in(string sql, int count) =>
+        Assert.Equal(count, (await database.RecordRequestsAsync(() => database.ExecuteAsync(sql))).Where(Requests.Reading()).Count);
+
+    [Fact]
+    public async Task A_statement_whose_end_was_not_read_may_be_a_write()
+    {
+        var sql = $"WITH note AS (SELECT '{new string('x', 70_000)}') DELETE FROM accounts";
+
+        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(sql));
+
+        Assert.Throws<RequestAssertionException>(() => sent.AssertAtMost(0, Requests.Writing()));
+    }
+
     [Fact]
     public async Task A_name_with_a_schema_is_refused_where_it_would_miss_a_statement()
     {
@@ -192,10 +208,14 @@ public sealed class ServerRecordingTests(ObservedBank bank, TestDatabase databas
     [Fact]
     public async Task A_statement_through_a_pooler_counts_once()
     {
-        await using var connection = await OpenAsync(database.PooledConnectionString);
+        Assert.Single(await database.RecordRequestsAsync(OrderAsync));
+        Assert.Single(await bank.RecordRequestsAsync(OrderAsync));
 
-        Assert.Single(await bank.RecordRequestsAsync(() => RunAsync(connection, Order)));
-        Assert.Single(await database.RecordRequestsAsync(() => RunAsync(connection, Order)));
+        async Task OrderAsync()
+        {
+            await using var connection = await OpenAsync(database.PooledConnectionString);
+            await RunAsync(connection, Order);
+        }
     }
 
     [Fact]

@@ -25,6 +25,7 @@ public sealed class RequestModelTests
         var response = new ProtocolResponse(text);
 
         Assert.Equal((error, rows, number), (response.ErrorCode, response.RowCount, response.Number));
+        Assert.Equal(response, new ProtocolResponse("1 row") with { Text = text });
     }
 
     [Theory]

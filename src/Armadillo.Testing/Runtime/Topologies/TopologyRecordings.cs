@@ -24,7 +24,7 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
         return recorder.ToRecording(topology.Parts.Secrets);
     }
 
-    private static IEnumerable<LinkTarget> ListTargets(TopologyLinks links, Instance server)
+    private static List<LinkTarget> ListTargets(TopologyLinks links, Instance server)
     {
         if (server.Plan.Upstream?.Obstacle is { } obstacle)
         {

@@ -5,13 +5,13 @@ namespace Armadillo.Testing.CallSites;
 /// <summary>For whom some code works.</summary>
 internal enum WorkOrigin
 {
-    /// <summary>The driver does not show its caller, or the caller has no execution context to go by.</summary>
+    /// <summary>The driver does not show its caller, or the execution context of the caller does not decide it.</summary>
     Unknown,
 
     /// <summary>The watched action, or an HTTP request that an application has received meanwhile.</summary>
     Watched,
 
-    /// <summary>A worker of an application, or an earlier HTTP request.</summary>
+    /// <summary>Work of an application that no HTTP request has started.</summary>
     Background,
 }
 
@@ -36,7 +36,8 @@ internal sealed class WatchedAction
                 return WorkOrigin.Watched;
             }
 
-            return request is null ? WorkOrigin.Unknown : WorkOrigin.Background;
+            // An earlier request may serve the action, as a WebSocket or a streamed response does.
+            return request == 0 ? WorkOrigin.Background : WorkOrigin.Unknown;
         }
     }
 

@@ -91,6 +91,9 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// </summary>
     public bool IsDeferred { get; init; }
 
+    /// <summary>The databases that it uses besides the one that it addresses, for their recordings. Default: none.</summary>
+    public IReadOnlyList<string> FurtherDatabases { get; init; } = [];
+
     /// <summary>Whether sweeps and failure points treat it as <see cref="Passing"/>. It must have no response. Default: no.</summary>
     public bool IsOnlyRecorded { get; init; }
 

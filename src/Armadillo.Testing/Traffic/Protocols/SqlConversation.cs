@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 
@@ -14,11 +15,13 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 {
     private const int MaxTextLength = 2000;
     private const int MaxNames = 6;
+    private const int MaxSharedLength = 8000;
 
     /// <summary>The statements of a request beyond so many characters are unknown, because a client may send any number.</summary>
     private const int MaxSentLength = 1024 * 1024;
 
     private readonly SqlEffectReader _effectReader = new(hasBackslashEscapes);
+    private readonly RecentValues<string> _recentTexts = new();
 
     // The request that is being read.
     private readonly StringBuilder _text = new();
@@ -88,7 +91,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         if (NeedsDetails)
         {
             var shownText = positions is null ? sql : new SqlParameters(parameters, hasBackslashEscapes).Insert(sql ?? "?", positions);
-            AddDetails(new SentText(sql, isTruncated, parameters), JoinLines(shownText ?? "?"));
+            AddDetails(new SentText(Share(sql), isTruncated, parameters.ToArray()), JoinLines(shownText ?? "?"));
         }
     }
 
@@ -142,18 +145,19 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
         // A poller commits a transaction whose statements have matched no row.
         var isKnownToBeEmpty = _unansweredCount == 0 && !_hasUncommittedChange && !_batch.HasChange && !_batch.HasUnknown;
-        var request = new SqlRequest(_batch, _batch.CommitName ?? Join(_names))
+        var name = Share(_batch.CommitName ?? Join(_names));
+        var request = new SqlRequest(_batch, name)
         {
             Text = _text.ToString(),
-            Pattern = _pattern.ToString(),
+            Pattern = Share(_pattern.ToString()),
             MayHaveEffect = (_batch.MayCommit || _batch.MayKeepChanges) && !isKnownToBeEmpty,
             SessionId = SessionId,
             CommitLength = commitLength,
-            ShortText = _batch.ShortText ?? _batch.CommitName ?? Join(_names),
+            ShortText = _batch.ShortText ?? name,
             TransactionRole = _batch.TransactionRole,
             Footprint = ReadsFootprints ? _batch.Footprint.ToFootprint(_batch.TakesSnapshot) : null,
-            EffectsWithoutRows = _effectReader.ListLasting(_batch.Footprint.Effects),
-            SqlEntries = [.. _batch.Footprint.Effects.Entries],
+            EffectsWithoutRows = _effectReader.ListLasting(_batch.Footprint.Effects).ToArray(),
+            SqlEntries = _batch.Footprint.Effects.Entries.ToArray(),
             ReadStatements = ReadLater([.. _sentTexts]),
             ReadNewStatements = _flushedCount == 0 ? null : ReadLater([.. _sentTexts.Skip(_flushedCount)]),
         };
@@ -326,6 +330,9 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             _batch.Footprint.IsComplete = _transactionFootprint.IsComplete = false;
         }
     }
+
+    [return: NotNullIfNotNull(nameof(text))]
+    private string? Share(string? text) => NeedsDetails && text is { Length: <= MaxSharedLength } ? _recentTexts.Share(text) : text;
 
     private void AddDetails(SentText sent, string shownText)
     {

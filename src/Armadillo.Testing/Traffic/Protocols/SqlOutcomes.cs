@@ -6,6 +6,10 @@ internal sealed class SqlOutcomes
     /// <summary>More statements than a request can keep.</summary>
     private const int MaxCount = 200_000;
 
+    /// <summary>The outcomes of most responses, by their row count.</summary>
+    private static readonly StatementOutcome[][] _usual =
+        [.. Enumerable.Range(0, 100).Select(rows => new[] { new StatementOutcome(ErrorCode: null, rows) })];
+
     private readonly List<StatementOutcome> _outcomes = [];
     private long _earlierAffectedRows;
     private long _earlierReturnedRows;
@@ -29,6 +33,7 @@ internal sealed class SqlOutcomes
     {
         StatementOutcome[] outcomes = errorCode switch
         {
+            null when _outcomes is [{ RowCount: >= 0 and { } rows }] && rows < _usual.Length => _usual[rows],
             null when _outcomes.Count > 0 => [.. _outcomes],
             not null when canLocateError => [.. _outcomes, new StatementOutcome(errorCode, RowCount: null)],
             _ => [],

@@ -43,7 +43,8 @@ internal sealed class RecordingObserver(RecordingScope scope, CallSiteTracker se
         }
 
         var request = new KeptRequest(observed, senders.Claim(exchange));
-        if (!HasDatabase(observed.Database) || ConcernsOnlyConnection(observed.Request))
+        var isInScope = HasDatabase(observed.Database) || observed.Request.FurtherDatabases.Any(HasDatabase);
+        if (!isInScope || ConcernsOnlyConnection(observed.Request))
         {
             return;
         }

@@ -30,7 +30,7 @@ internal sealed class RecordingReader(SecretMask secrets)
     /// <param name="secrets">The secrets of the topology.</param>
     public static RequestRecording ReadLater(List<KeptRequest> requests, KeptRequests source, SecretMask secrets)
     {
-        var gap = source.Gap;
+        var (gap, maxCount, limitMessage) = (source.Gap, source.MaxCount, source.LimitMessage);
         return new RequestRecording(() =>
         {
             if (gap is not null)
@@ -38,7 +38,7 @@ internal sealed class RecordingReader(SecretMask secrets)
                 throw CreateIncomplete(secrets.Apply(gap));
             }
 
-            return new RecordingReader(secrets).Read(requests, source);
+            return new RecordingReader(secrets).Read(requests, maxCount, limitMessage);
         });
     }
 
@@ -59,14 +59,14 @@ internal sealed class RecordingReader(SecretMask secrets)
             ? StatementOutcome.Uncounted
             : outcome;
 
-    private RecordingContent Read(List<KeptRequest> requests, KeptRequests source)
+    private RecordingContent Read(List<KeptRequest> requests, int maxCount, string limitMessage)
     {
         foreach (var request in requests)
         {
             Add(request);
-            if (_entries.Count + _backgroundCount > source.MaxCount)
+            if (_entries.Count + _backgroundCount > maxCount)
             {
-                throw CreateIncomplete(source.LimitMessage);
+                throw CreateIncomplete(limitMessage);
             }
         }
 
@@ -76,7 +76,7 @@ internal sealed class RecordingReader(SecretMask secrets)
     private void Add(KeptRequest kept)
     {
         var parsed = new RequestStatements(kept.Observed.Request);
-        if (kept.HitIndexes is null && DriverQueries.Include(parsed.Request))
+        if (kept.HitIndexes is null && (DriverQueries.Include(parsed.Request) || DriverQueries.IsLookup(parsed.Request)))
         {
             return;
         }
@@ -112,21 +112,20 @@ internal sealed class RecordingReader(SecretMask secrets)
         var statement = parsed.Request.NewStatements[index];
         var isBatch = parsed.Indexes.Count > MaxRereadStatements;
         var isAnswered = outcome.Answered is { Response: not null, IsDeferred: false };
+
+        // A call to a stub has no tables, and so hides none.
+        var isStub = parsed.IsOneCall && observed.Database is null;
+        var shape = _shapes.Get(parsed.Request, statement, observed.Database);
         _entries.Add(new SentRequest(observed.Server, isBatch ? parsed.Request : observed.Request, index, keepsStatements: isBatch)
         {
-            Shape = _shapes.Get(parsed.Request, statement, observed.Database),
+            Shape = parsed.IsCut(index) ? shape with { Text = shape.Text + SecretMask.CutMark } : shape,
             Outcome = WithMeaningfulCount(outcome.Outcomes[position], statement),
             Transaction = transaction,
             Duration = isAnswered ? Stopwatch.GetElapsedTime(observed.ArrivalTimestamp, outcome.Answered.ResponseTimestamp) : null,
             Site = sender.Site,
-            CanBeRepetition = statement is
-            {
-                ContinuesCursor: false,
-                Operation: not (StatementOperation.Begin or StatementOperation.Commit or StatementOperation.Rollback),
-            },
-
-            // A call to a stub has no tables, and so hides none.
-            IsOpaque = statement.Operation == StatementOperation.Unknown && (!parsed.IsOneCall || observed.Database is not null),
+            CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction,
+            IsOpaque = parsed.IsCut(index)
+                || (statement is { Operation: StatementOperation.Unknown, ControlsTransaction: false } && !isStub),
         });
         if (sender.Origin == WorkOrigin.Unknown)
         {

@@ -11,8 +11,7 @@ internal sealed class RequestStatements
         Request = request.Copy();
         foreach (var (index, statement) in Request.NewStatements.Index())
         {
-            // The reader puts a statement without a source in place of the text that it has not kept.
-            if (statement is { IsSql: true, Source: null, Operation: StatementOperation.Unknown } && Request.ReadStatements is not null)
+            if (IsPlaceholder(statement))
             {
                 MayHaveMore = true;
                 continue;
@@ -43,4 +42,11 @@ internal sealed class RequestStatements
 
     /// <summary>Whether it is an HTTP request, which is one entry however many documents it has, like an insert of many rows.</summary>
     public bool IsOneCall => Request.HttpTarget is not null;
+
+    /// <summary>Returns whether the end of a statement may be missing.</summary>
+    public bool IsCut(int index) => IsPlaceholder(Request.NewStatements.ElementAtOrDefault(index + 1));
+
+    /// <summary>The reader puts a statement without a source in place of the text that it has not kept.</summary>
+    private bool IsPlaceholder(RequestStatement? statement) =>
+        statement is { IsSql: true, Source: null, Operation: StatementOperation.Unknown } && Request.ReadStatements is not null;
 }

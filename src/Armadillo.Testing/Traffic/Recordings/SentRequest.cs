@@ -102,7 +102,7 @@ public sealed class SentRequest
         { WasSkipped: true } => "skipped",
         { RowCount: 1 } => "1 row",
         { RowCount: { } count } => string.Create(CultureInfo.InvariantCulture, $"{count} rows"),
-        _ when Duration is null && _request.HasResponse => "no response",
+        _ when this is { Duration: null, _request.HasResponse: true } => "no response",
         _ => null,
     };
 }

@@ -41,6 +41,12 @@ internal sealed class TransactionNumbers
         var lastBoundary = statements.FindLastIndex(statement => IsEnd(statement) || statement.Operation == StatementOperation.Begin);
         foreach (var (index, statement) in statements.Index())
         {
+            // In this dialect, a begin commits the open transaction.
+            if (statement is { Operation: StatementOperation.Begin, HasBackslashEscapes: true })
+            {
+                open = null;
+            }
+
             // Without autocommit, any statement begins a transaction.
             var beginsImplicitly = index > lastBoundary && answered.Response is { IsInTransaction: true, AsksForData: false };
             if (beginsImplicitly || statement.Operation == StatementOperation.Begin)
@@ -57,8 +63,8 @@ internal sealed class TransactionNumbers
 
         if (answered.Transaction is { } transaction)
         {
-            // After an error, the server has skipped the commit.
-            _current[transaction] = open ?? keys.LastOrDefault();
+            // After an error, the server has skipped the commit. Otherwise a commit may have chained a new transaction.
+            _current[transaction] = open ?? (answered.Response is { ErrorCode: not null } ? keys.LastOrDefault() : new object());
         }
 
         return keys;

@@ -19,6 +19,7 @@ internal interface IRequestObserver
 /// <summary>Shows the requests of one connection to observers, and adds their responses and transactions when these are known.</summary>
 internal sealed class TapObservation
 {
+    private readonly RecentValues<ProtocolResponse> _responses = new();
     private ImmutableArray<IRequestObserver> _observers = [];
     private ObservedRequest? _last;
     private bool _lacksDetails;
@@ -89,7 +90,7 @@ internal sealed class TapObservation
             observed.Transaction = Transaction;
             observed.ContinuesTransaction = wasOpen;
             observed.ResponseTimestamp = Stopwatch.GetTimestamp();
-            observed.Response = response;
+            observed.Response = _responses.Share(response);
         }
 
         if (!response.IsInTransaction)

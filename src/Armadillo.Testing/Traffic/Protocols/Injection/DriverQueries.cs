@@ -5,15 +5,26 @@ internal static class DriverQueries
 {
     private const int MaxStatements = 10;
 
-    /// <summary>Variables of MariaDB and MySQL, the time zone for Oracle's driver, and the role of a PostgreSQL server.</summary>
-    private static readonly string[] _subjects = ["@@", "TIMEDIFF(NOW(), UTC_TIMESTAMP())", "CONNECTION_ID()", "pg_is_in_recovery()"];
+    /// <summary>How drivers look up the parameters of a procedure, and how a connection pooler looks up a login.</summary>
+    private static readonly string[] _lookups =
+        ["mysql.proc", "information_schema.routines", "information_schema.parameters", "pg_shadow", "pg_authid"];
 
     public static bool Include(ProtocolRequest request)
     {
         var statements = request.NewStatements;
         return statements.Count <= MaxStatements && statements.All(WritesNoTable)
-            && (statements.Any(ReadsTypes) || (statements.Any(AsksForSetting) && statements.All(statement => statement.Tables.Count == 0)));
+            && (LoadTypes(statements) || (statements.Any(AsksForSetting) && statements.All(statement => statement.Tables.Count == 0)));
     }
+
+    /// <summary>Returns whether a request only reads what a driver needs before its first call of a kind, and then remembers.</summary>
+    public static bool IsLookup(ProtocolRequest request) =>
+        request.NewStatements is [{ IsSql: true, Tables: [{ Kind: TableAccessKind.Read }], Source: { } source }]
+        && Array.Exists(_lookups, table => source.Contains($"FROM {table} ", StringComparison.OrdinalIgnoreCase));
+
+    private static bool LoadTypes(IReadOnlyList<RequestStatement> statements) =>
+        statements.Any(ReadsTypes) && statements.All(statement => statement.Tables.Count == 0 || statement.Tables.Any(IsCatalog));
+
+    private static bool IsCatalog(TableAccess access) => access.Table.StartsWith("pg_", StringComparison.OrdinalIgnoreCase);
 
     private static bool WritesNoTable(RequestStatement statement) =>
         statement.IsSql && statement.Operation != StatementOperation.Commit
@@ -21,7 +32,22 @@ internal static class DriverQueries
 
     private static bool ReadsTypes(RequestStatement statement) => statement.Tables.Any(access => access.Table == "pg_type");
 
-    private static bool AsksForSetting(RequestStatement statement) =>
-        statement.Outline is { } text && text.StartsWith("SELECT", StringComparison.OrdinalIgnoreCase)
-        && Array.Exists(_subjects, subject => text.Contains(subject, StringComparison.OrdinalIgnoreCase));
+    /// <summary>Drivers ask for the role of a PostgreSQL server, and for the variables and the time zone of MariaDB and MySQL.</summary>
+    private static bool AsksForSetting(RequestStatement statement)
+    {
+        if (statement.Outline is not { } text || !text.StartsWith("SELECT", StringComparison.OrdinalIgnoreCase))
+        {
+            return false;
+        }
+
+        if (Has("pg_is_in_recovery()") || Has("TIMEDIFF(NOW(), UTC_TIMESTAMP())"))
+        {
+            return true;
+        }
+
+        // In the other dialect, @@ is an operator.
+        return statement.Routine is null && (Has("CONNECTION_ID()") || Has(statement.HasBackslashEscapes ? "@@" : "SELECT @@"));
+
+        bool Has(string subject) => text.Contains(subject, StringComparison.OrdinalIgnoreCase);
+    }
 }

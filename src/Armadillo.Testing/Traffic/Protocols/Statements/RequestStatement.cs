@@ -42,6 +42,12 @@ public sealed record RequestStatement(StatementOperation Operation)
     /// <summary>Whether the statement fetches further results of an earlier one, and so is no repetition. Default: no.</summary>
     public bool ContinuesCursor { get; init; }
 
+    /// <summary>Whether it is a step of a distributed transaction, whose operation sweeps treat as unknown.</summary>
+    internal bool IsXa { get; init; }
+
+    internal bool ControlsTransaction =>
+        IsXa || Operation is StatementOperation.Begin or StatementOperation.Commit or StatementOperation.Rollback;
+
     /// <summary>Whether it is SQL in the dialect with backslashes in strings.</summary>
     internal bool HasBackslashEscapes { get; init; }
 

@@ -49,6 +49,7 @@ internal static class SqlStatements
             {
                 Source = source,
                 HasBackslashEscapes = hasBackslashEscapes,
+                IsXa = tokens[0].Equals("XA", StringComparison.OrdinalIgnoreCase),
                 ContinuesCursor = tokens[0].Equals("FETCH", StringComparison.OrdinalIgnoreCase),
                 Outline = SqlOutline.Write(sql, terms),
                 EmbeddedValues = ListEmbeddedValues(source, hasBackslashEscapes),

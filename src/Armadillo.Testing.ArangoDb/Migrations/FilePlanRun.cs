@@ -9,10 +9,6 @@ internal sealed class FilePlanRun(FilePlan plan, MigrationTarget target)
     /// <summary>Most of the time that a cluster takes to create a collection is spent waiting for its agency.</summary>
     private const int MaxParallelRequests = 8;
 
-    /// <summary>The emulator refuses a misspelled type in the same way as one of these that it lacks.</summary>
-    private static readonly string[] _indexTypes =
-        ["persistent", "ttl", "geo", "fulltext", "inverted", "vector", "mdi", "mdi-prefixed", "zkd"];
-
     /// <summary>The collections that were created as document collections only because their first document is no edge.</summary>
     private readonly HashSet<string> _inferredDocumentCollections = [];
 
@@ -33,7 +29,7 @@ internal sealed class FilePlanRun(FilePlan plan, MigrationTarget target)
         foreach (var view in plan.Views)
         {
             target.MayHaveSearchIndexes = true;
-            await target.CreateUnlessUnemulatedAsync("view", view, cancellationToken).ConfigureAwait(false);
+            await target.CreateAsync("view", view, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -117,7 +113,7 @@ internal sealed class FilePlanRun(FilePlan plan, MigrationTarget target)
                 }
 
                 // Without a unique index, a test could store what the application's database refuses.
-                if (index.Body["unique"]?.GetValueKind() == JsonValueKind.True || !_indexTypes.Contains($"{index.Body["type"]}"))
+                if (index.Body["unique"]?.GetValueKind() == JsonValueKind.True)
                 {
                     await target.CreateAsync(route, index, token).ConfigureAwait(false);
                 }

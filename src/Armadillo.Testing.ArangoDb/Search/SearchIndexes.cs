@@ -69,10 +69,17 @@ internal sealed class SearchIndexes(Func<HttpMethod, string, JsonNode?, Cancella
         }
     }
 
-    private Task<JsonNode> WaitForViewAsync(string view, CancellationToken cancellationToken)
+    private async Task WaitForViewAsync(string view, CancellationToken cancellationToken)
     {
         var query = new JsonObject { ["query"] = WaitingQuery, ["bindVars"] = new JsonObject { ["@view"] = view } };
-        return sendAsync(HttpMethod.Post, "cursor", query, cancellationToken);
+        try
+        {
+            await sendAsync(HttpMethod.Post, "cursor", query, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ArangoRequestException e) when (e.Response is { Status: 501 })
+        {
+            // The emulator stores views but cannot search them, so there is nothing to wait for.
+        }
     }
 
     private async Task<List<string>> ListNamesAsync(string path, CancellationToken cancellationToken)

@@ -70,16 +70,17 @@ internal sealed class GroupedCollections(ClusterMember cluster, string database)
         await cluster.CommitAsync(new Change().Delete(reported).Increment("Current/Version").WhenAbsent(collection.Path), cancellationToken);
     }
 
-    /// <summary>Changes what all collections of the group have in common, and whether this one is cached.</summary>
+    /// <summary>Changes what all collections of the group have in common, and the cache and the schema of this one.</summary>
     /// <exception cref="DataError">It is gone, or the servers did not follow in time.</exception>
     public async Task ChangeAsync(
-        PlannedCollection collection, JsonObject changeables, bool cacheEnabled, CancellationToken cancellationToken)
+        PlannedCollection collection, JsonObject changeables, bool cacheEnabled, JsonNode? schema, CancellationToken cancellationToken)
     {
         var group = CollectionGroup.Path("Target", database, collection.GroupId!);
         var before = cluster.Cache.Now.Tree.NumberAt($"{group}/version") ?? 0;
         var change = new Change()
             .Set($"{group}/attributes/mutable", changeables)
             .Set($"{Target(collection.Id)}/cacheEnabled", cacheEnabled)
+            .Set($"{Target(collection.Id)}/schema", schema)
             .Increment($"{group}/version").Increment("Target/Version")
             .WhenPresent(Target(collection.Id)).WhenPresent(group);
         if (await cluster.CommitAsync(change, cancellationToken) is null)

@@ -81,7 +81,7 @@ internal sealed class Collection(string database, CollectionProperties propertie
         JsonObject?[] versions = [TryGet(key, out var present) ? present : null, document];
         foreach (var index in Indexes.Where(static i => i.Definition.Unique))
         {
-            foreach (var values in versions.OfType<JsonObject>().Select(index.Values).OfType<string>().Distinct(StringComparer.Ordinal))
+            foreach (var values in versions.OfType<JsonObject>().SelectMany(index.Entries).Distinct(StringComparer.Ordinal))
             {
                 yield return new Claim(index.Definition.Id, values, key);
             }
@@ -117,7 +117,7 @@ internal sealed class Collection(string database, CollectionProperties propertie
         Indexes.ForEach(i => i.Add(document));
         _documents[++_last] = document;
         _positions[key] = _last;
-        LastValue = long.TryParse(key, out var number) ? Math.Max(number, LastValue) : LastValue;
+        LastValue = Math.Max(KeyGenerators.NumberOf(Properties.KeyType, key), LastValue);
     }
 
     public void Remove(string key)

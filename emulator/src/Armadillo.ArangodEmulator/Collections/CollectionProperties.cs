@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Databases;
+using Armadillo.ArangodEmulator.Schemas;
 
 namespace Armadillo.ArangodEmulator.Collections;
 
@@ -19,6 +20,8 @@ internal sealed record CollectionProperties(
     /// <summary>Kept by a replicated log, and not by the journal of the data directory.</summary>
     public bool IsLogged { get; init; }
 
+    public CollectionSchema? Schema { get; init; }
+
     /// <summary>The name with which the ids of documents begin.</summary>
     public string PublicName => ShardOf ?? Name;
 
@@ -26,7 +29,7 @@ internal sealed record CollectionProperties(
     {
         var system = Flag(body, "isSystem", false);
         var name = Text(body, "name") ?? "";
-        foreach (var feature in (string[])["schema", "computedValues", "smartJoinAttribute", "distributeShardsLike"])
+        foreach (var feature in (string[])["computedValues", "smartJoinAttribute", "distributeShardsLike"])
         {
             if (body[feature] is not (null or JsonArray { Count: 0 }))
             {
@@ -36,18 +39,24 @@ internal sealed record CollectionProperties(
 
         var type = Number(body, "type", DocumentType);
         var keys = body["keyOptions"] as JsonObject ?? [];
-        var keyType = Text(keys, "type") ?? "traditional";
+        var keyType = KeyGenerators.ReadType(keys);
         if (type is not (DocumentType or EdgeType))
         {
             throw new DataError(400, 1218, "collection type invalid");
         }
 
-        return keyType is "traditional" or "autoincrement"
-            ? new CollectionProperties(
-                id, name, (int)type, Flag(body, "waitForSync", false), system, Flag(body, "cacheEnabled", false),
-                keyType, Flag(keys, "allowUserKeys", true), Number(keys, "offset", 0), Number(keys, "increment", 1),
-                $"h{serverId.Replace("-", "", StringComparison.Ordinal)[^12..].ToUpperInvariant()}/{id}")
-            : throw DataError.NotEmulated($"key generator '{keyType}'");
+        return new CollectionProperties(
+            id, name, (int)type, Flag(body, "waitForSync", false), system, Flag(body, "cacheEnabled", false),
+            keyType, Flag(keys, "allowUserKeys", true), Number(keys, "offset", 0), Number(keys, "increment", 1),
+            CreateGloballyUniqueId(serverId, $"{id}"))
+        {
+            Schema = CollectionSchema.FromRequest(body["schema"]),
+        };
+    }
+
+    public static string CreateGloballyUniqueId(string serverId, string id)
+    {
+        return $"h{serverId.Replace("-", "", StringComparison.Ordinal)[^12..].ToUpperInvariant()}/{id}";
     }
 
     /// <summary>A shard of a collection as it is planned.</summary>
@@ -82,6 +91,7 @@ internal sealed record CollectionProperties(
         Number(entry, "keyOffset", 0), Number(entry, "keyIncrement", 1), Text(entry, "globallyUniqueId") ?? "")
     {
         ShardOf = Text(entry, "shardOf"),
+        Schema = CollectionSchema.FromStored(entry["schema"]),
         IsLogged = Flag(entry, "isLogged", false),
     };
 
@@ -100,6 +110,7 @@ internal sealed record CollectionProperties(
         ["keyIncrement"] = KeyIncrement,
         ["globallyUniqueId"] = GloballyUniqueId,
         ["isLogged"] = IsLogged,
+        ["schema"] = Schema?.ToJson(),
     };
 
     /// <summary>The short form of lists, GET of one collection and truncate; keys in their recorded order.</summary>
@@ -123,7 +134,11 @@ internal sealed record CollectionProperties(
             keys["increment"] = KeyIncrement;
         }
 
-        keys["lastValue"] = lastValue;
+        if (KeyType != KeyGenerators.Uuid)
+        {
+            keys["lastValue"] = lastValue;
+        }
+
         return new JsonObject
         {
             ["writeConcern"] = 1,
@@ -134,7 +149,7 @@ internal sealed record CollectionProperties(
             ["statusString"] = "loaded",
             ["id"] = $"{Id}",
             ["isSmartChild"] = false,
-            ["schema"] = null,
+            ["schema"] = Schema?.ToJson(),
             ["name"] = Name,
             ["type"] = Type,
             ["status"] = Loaded,

@@ -3,6 +3,7 @@ using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Graphs;
 using Armadillo.ArangodEmulator.Http;
+using Armadillo.ArangodEmulator.Schemas;
 using Armadillo.ArangodEmulator.Server;
 
 namespace Armadillo.ArangodEmulator.Collections;
@@ -15,6 +16,11 @@ internal sealed class CollectionRoute(ServerContext server) : LocalDataRoute(ser
     /// <summary>What changes a collection as a whole waits for the transactions that write it.</summary>
     protected override async Task PrepareAsync(ServerRequest request)
     {
+        if (request.Suffixes is [var name, ..])
+        {
+            BuiltInCollections.Provide(Server, request.Database, name);
+        }
+
         if (request is not ({ Method: "DELETE", Suffixes: [_] } or { Method: "PUT", Suffixes: [_, "truncate" or "rename"] }))
         {
             return;
@@ -40,12 +46,12 @@ internal sealed class CollectionRoute(ServerContext server) : LocalDataRoute(ser
     {
         if (!request.IsGet)
         {
-            CheckRights(request, request.Database);
             CheckWritable();
         }
 
         var name = request.Suffixes[0];
         var documents = await CollectionsOf(request).FindAsync(request.Database, name, request.Aborted);
+        CollectionRights.Check(request, documents.CollectionName);
         var count = request.IsGet ? await WholeCollection.CountAsync(documents, request.Aborted) : 0;
         if (!request.IsGet)
         {
@@ -61,17 +67,22 @@ internal sealed class CollectionRoute(ServerContext server) : LocalDataRoute(ser
 
     protected override Reply Answer(ServerRequest request, DataStore data, Database database, JsonNode? body)
     {
+        if (request.Suffixes is [var named, ..])
+        {
+            CollectionRights.Check(request, database.Get(named).Properties.Name);
+        }
+
         if (!request.IsGet)
         {
-            CheckRights(request, database.Name);
             CheckWritable();
         }
 
         switch (request.Method, request.Suffixes)
         {
             case ("GET" or "HEAD", []):
-                return List(database, request.QueryFlag("excludeSystem"));
+                return List(request, database);
             case ("POST", []):
+                CheckRights(request, database.Name);
                 return Create(data, database, BodyObject(body));
             case ("GET" or "HEAD", [var name]):
                 return Reply.Ok(database.Get(name).Properties.Summary());
@@ -112,11 +123,12 @@ internal sealed class CollectionRoute(ServerContext server) : LocalDataRoute(ser
         }
     }
 
-    private static Reply List(Database database, bool excludeSystem) => Reply.Ok(new JsonObject
+    private static Reply List(ServerRequest request, Database database)
     {
-        ["result"] = new JsonArray(
-            [.. database.Collections.Where(c => !excludeSystem || !c.Properties.IsSystem).Select(static c => (JsonNode)c.Properties.Summary())]),
-    });
+        var shown = database.Collections.Select(static c => c.Properties)
+            .Where(c => !(c.IsSystem && request.QueryFlag("excludeSystem")) && CollectionRights.CanRead(request, c.Name));
+        return Reply.Ok(new JsonObject { ["result"] = new JsonArray([.. shown.Select(static c => c.Summary())]) });
+    }
 
     private Reply Create(DataStore data, Database database, JsonObject body)
     {
@@ -173,12 +185,9 @@ internal sealed class CollectionRoute(ServerContext server) : LocalDataRoute(ser
     private static Reply Change(DataStore data, Database database, string name, JsonObject body)
     {
         var collection = database.Get(name);
-        foreach (var (key, _) in body)
+        if (body["computedValues"] is not (null or JsonArray { Count: 0 }))
         {
-            if (key is not ("waitForSync" or "cacheEnabled"))
-            {
-                throw DataError.NotEmulated($"a change of the collection property '{key}'");
-            }
+            throw DataError.NotEmulated("the collection property 'computedValues'");
         }
 
         var present = collection.Properties;
@@ -186,6 +195,7 @@ internal sealed class CollectionRoute(ServerContext server) : LocalDataRoute(ser
         {
             WaitForSync = CollectionProperties.Flag(body, "waitForSync", present.WaitForSync),
             CacheEnabled = CollectionProperties.Flag(body, "cacheEnabled", present.CacheEnabled),
+            Schema = body.TryGetPropertyValue("schema", out var schema) ? CollectionSchema.FromRequest(schema) : present.Schema,
         });
         return Located(database, name, "properties", Full(collection));
     }

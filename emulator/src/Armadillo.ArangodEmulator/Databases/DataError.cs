@@ -19,6 +19,12 @@ internal sealed class DataError(int status, int number, string message) : Except
 
     public static DataError NoCollection() => new(404, 1203, "collection or view not found");
 
+    public static DataError InvalidDocumentType() => new(400, 1227, "invalid document type");
+
+    public static DataError BadParameter(string message) => new(400, 10, message);
+
+    public static DataError DuplicateName() => new(409, 1207, "duplicate name");
+
     public static DataError NoObject() => new(400, 600, "invalid JSON object");
 
     /// <summary>The shard has another leader, or none at the moment.</summary>
@@ -33,10 +39,15 @@ internal sealed class DataError(int status, int number, string message) : Except
     public static DataError NotEmulated(string what) => new(501, NotImplemented, $"{Server.Product.EmulatorName} does not emulate {what}");
 
     /// <summary>The form in which the error stands in the answer to an array.</summary>
-    public JsonObject ToElement()
+    /// <param name="namesDocument">Only for a coordinator, because drivers take an element with an ID for a success.</param>
+    public JsonObject ToElement(bool namesDocument)
     {
         var element = new JsonObject { ["error"] = true, ["errorNum"] = Number, ["errorMessage"] = Message };
-        AddPresent(element);
+        if (namesDocument)
+        {
+            AddPresent(element);
+        }
+
         return element;
     }
 

@@ -67,7 +67,7 @@ internal sealed class DataStore : IDocumentWriter, IDisposable
 
     public Collection CreateCollection(Database database, CollectionProperties properties)
     {
-        if (database.Has(properties.Name) || _collections.ContainsKey(properties.Id))
+        if (database.IsTaken(properties.Name) || _collections.ContainsKey(properties.Id))
         {
             throw new DataError(409, 1207, "duplicate name");
         }
@@ -90,7 +90,7 @@ internal sealed class DataStore : IDocumentWriter, IDisposable
 
     public void RenameCollection(Database database, Collection collection, string name)
     {
-        if (database.Has(name))
+        if (database.IsTaken(name))
         {
             throw new DataError(409, 1207, "duplicate name");
         }
@@ -111,6 +111,10 @@ internal sealed class DataStore : IDocumentWriter, IDisposable
 
     public void DropCollection(Collection collection) =>
         Write(new JsonObject { ["op"] = "drop-collection", ["database"] = collection.Database, ["collection"] = collection.Id }, collection.Properties);
+
+    /// <summary>Creates or replaces a view; null drops it.</summary>
+    public void SetView(Database database, long id, JsonObject? definition) =>
+        Write(new JsonObject { ["op"] = "view", ["database"] = database.Name, ["id"] = id, ["view"] = definition?.DeepClone() });
 
     public void Truncate(Collection collection) => Write(TruncateEntry(collection));
 
@@ -229,6 +233,10 @@ internal sealed class DataStore : IDocumentWriter, IDisposable
                 _databases[(string)entry["database"]!].Remove(_collections[(long)entry["collection"]!]);
                 _collections.Remove((long)entry["collection"]!);
                 break;
+            case "view":
+                Ticks.SeenId((long)entry["id"]!);
+                _databases[(string)entry["database"]!].SetView((long)entry["id"]!, entry["view"] as JsonObject);
+                break;
             case "truncate":
                 Of(entry)?.Clear();
                 break;
@@ -242,11 +250,7 @@ internal sealed class DataStore : IDocumentWriter, IDisposable
             case "put":
                 var document = (JsonObject)entry["document"]!.DeepClone();
                 Ticks.SeenRevision((string)document["_rev"]!);
-                if (long.TryParse((string)document["_key"]!, out var key))
-                {
-                    Ticks.SeenId(key);
-                }
-
+                Ticks.SeenId(KeyGenerators.NumberOf(Of(entry)?.Properties.KeyType, (string)document["_key"]!));
                 Of(entry)?.Put(document);
                 break;
             case "remove":

@@ -12,8 +12,12 @@ internal sealed record NameRules(bool Extended)
         Check("database", name, name.Length > 0 && !name.Contains(':') && Start(name, system: false) && IsAllowed(name, Extended ? 128 : 64));
 
     /// <exception cref="DataError">400 and 1208.</exception>
-    public void CheckCollection(string name, bool system) =>
-        Check("collection", name, name.Length > 0 && Start(name, system) && IsAllowed(name, Longest));
+    public void CheckCollection(string name, bool system) => Check("collection", name, IsCollection(name, system));
+
+    public bool IsCollection(string name, bool system) => name.Length > 0 && Start(name, system) && IsAllowed(name, Longest);
+
+    /// <exception cref="DataError">400 and 1208.</exception>
+    public void CheckView(string name) => Check("view", name, IsCollection(name, system: false));
 
     /// <exception cref="DataError">400 and 1208.</exception>
     public void CheckIndex(string name) => Check("index", name, name.Length > 0 && StartOfPart(name) && IsAllowed(name, Longest));

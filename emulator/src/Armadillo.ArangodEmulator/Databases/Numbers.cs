@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace Armadillo.ArangodEmulator.Databases;
@@ -31,4 +32,15 @@ internal static class Numbers
         : value.TryGetValue<int>(out var small) ? small
         : value.TryGetValue<double>(out var real) && double.IsInteger(real) && Math.Abs(real) < Limit ? (Int128)real
         : null;
+
+    /// <summary>Copies a value as arangod stores it: each number is a 64-bit integer or a double.</summary>
+    /// <exception cref="DataError">A number is too large for a double.</exception>
+    public static JsonNode? CanonicalCopy(JsonNode? node) => node switch
+    {
+        JsonObject attributes => new JsonObject(attributes.Select(static a => KeyValuePair.Create(a.Key, CanonicalCopy(a.Value)))),
+        JsonArray items => new JsonArray([.. items.Select(CanonicalCopy)]),
+        JsonValue number when number.GetValueKind() == JsonValueKind.Number =>
+            double.IsFinite(Real(number)) ? Canonical(number) : throw new DataError(400, 600, "VPackError error: Number out of range"),
+        _ => node?.DeepClone(),
+    };
 }

@@ -51,5 +51,5 @@ internal sealed class DocumentBatch(IDocumentWriter data, Collection collection,
 
     private string Key(DocumentItem item) => DocumentKeys.Of(item, collection.Properties.PublicName);
 
-    private static JsonObject Body(DocumentItem item) => item.Body as JsonObject ?? throw DataError.NoObject();
+    private static JsonObject Body(DocumentItem item) => item.Body as JsonObject ?? throw DataError.InvalidDocumentType();
 }

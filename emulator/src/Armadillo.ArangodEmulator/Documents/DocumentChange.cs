@@ -5,6 +5,9 @@ namespace Armadillo.ArangodEmulator.Documents;
 /// <summary>One document before and after; one of both is missing when it was made or removed.</summary>
 internal sealed record DocumentChange(string Collection, JsonObject? Old, JsonObject? New)
 {
+    /// <summary>Whether an insert has left an existing document alone, which is then in <see cref="New"/>.</summary>
+    public bool IsIgnored { get; init; }
+
     public string Key => (string)(New ?? Old)!["_key"]!;
 
     public string Id => $"{Collection}/{Key}";
@@ -20,7 +23,7 @@ internal sealed record DocumentChange(string Collection, JsonObject? Old, JsonOb
             answer["_oldRev"] = Old["_rev"]!.DeepClone();
         }
 
-        if (options.ReturnNew && New is not null)
+        if (options.ReturnNew && New is not null && !IsIgnored)
         {
             answer["new"] = New.DeepClone();
         }

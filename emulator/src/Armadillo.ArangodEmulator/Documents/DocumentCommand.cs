@@ -27,6 +27,8 @@ internal sealed record DocumentCommand(DocumentVerb Verb, DocumentOptions Option
             Flag("waitForSync", Options.WaitForSync), Flag("returnNew", Options.ReturnNew), Flag("returnOld", Options.ReturnOld),
             Flag("keepNull", Options.KeepNull), Flag("mergeObjects", Options.MergeObjects),
             Flag("ignoreRevs", Options.IgnoreRevs && Options.IfMatch is null), Flag("onlyget", Verb == DocumentVerb.Read),
+            Flag("isRestore", Options.IsRestore), Flag("skipDocumentValidation", Options.SkipsValidation),
+            $"versionAttribute={Uri.EscapeDataString(Options.VersionAttribute ?? "")}",
             $"overwriteMode={Options.OverwriteMode}");
     }
 }

@@ -23,7 +23,7 @@ internal static class DocumentKeys
         var slash = text.IndexOf('/', StringComparison.Ordinal);
         return slash < 0 ? text
             : text[..slash] == collection ? text[(slash + 1)..]
-            : throw new DataError(400, 1221, "illegal document key");
+            : throw DataError.NoDocument();
     }
 
     /// <summary>The key of the path, if any. Another key in the body does not count then, but it has to be text.</summary>
@@ -38,6 +38,10 @@ internal static class DocumentKeys
             ? throw new DataError(400, 1221, "illegal document key")
             : item.Key;
     }
+
+    /// <summary>Whether the text is the name or the number of a collection, a slash and a key.</summary>
+    public static bool IsId(string id) => id.Split('/') is [{ Length: > 0 } collection, var key] && IsKey(key)
+        && (collection.All(char.IsAsciiDigit) || new NameRules(Extended: true).IsCollection(collection, system: true));
 
     public static bool IsKey(string key) => key.Length is > 0 and <= Longest
         && key.All(static c => char.IsAsciiLetterOrDigit(c) || "_-:.@()+,=;$!*'%".Contains(c, StringComparison.Ordinal));

@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Cluster;
 using Armadillo.ArangodEmulator.Collections;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Debugging;
@@ -27,13 +29,13 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
 
     public DocumentChange Insert(JsonObject body)
     {
-        var key = body["_key"] is { } given ? GivenKey(given) : GeneratedKey();
+        var key = body.TryGetPropertyValue("_key", out var given) ? GivenKey(given) : GeneratedKey();
         if (collection.TryGet(key, out _))
         {
             switch (options.OverwriteMode)
             {
                 case "ignore":
-                    return new DocumentChange(CollectionName, null, Get(key, null));
+                    return new DocumentChange(CollectionName, null, Get(key, null)) { IsIgnored = true };
                 case "replace":
                     return Replace(key, body);
                 case "update":
@@ -47,11 +49,20 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
         return Store(key, null, body);
     }
 
-    public DocumentChange Replace(string key, JsonObject body) => Store(key, Get(key, Expected(body)), body);
+    public DocumentChange Replace(string key, JsonObject body)
+    {
+        var old = Get(key, Expected(body));
+        return IsOutdated(body, old) ? new DocumentChange(CollectionName, old, old) : Store(key, old, body);
+    }
 
     public DocumentChange Update(string key, JsonObject patch)
     {
         var old = Get(key, Expected(patch));
+        if (IsOutdated(patch, old))
+        {
+            return new DocumentChange(CollectionName, old, old);
+        }
+
         var merged = (JsonObject)old.DeepClone();
         Merge(merged, patch);
 
@@ -72,13 +83,27 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
     public string? Expected(JsonNode? body) => options.IfMatch
         ?? (!options.IgnoreRevs && body is JsonObject o && o["_rev"] is JsonValue v && v.TryGetValue<string>(out var revision) ? revision : null);
 
+    private bool IsOutdated(JsonObject content, JsonObject stored) => VersionOf(content) <= VersionOf(stored);
+
+    /// <summary>The external version, rounded down; null unless it is a number that is not negative.</summary>
+    private Int128? VersionOf(JsonObject document)
+    {
+        if (options.VersionAttribute is not { Length: > 0 } name || document[name] is not JsonValue version
+            || version.GetValueKind() != JsonValueKind.Number || Numbers.Real(version) < 0)
+        {
+            return null;
+        }
+
+        return Numbers.Whole(version) ?? (Int128)Numbers.Real(version);
+    }
+
     private DocumentChange Store(string key, JsonObject? old, JsonObject content, string? keptRevision = null)
     {
         var document = new JsonObject { ["_key"] = key, ["_id"] = $"{CollectionName}/{key}" };
         if (collection.IsEdge)
         {
-            document["_from"] = End(content, "_from");
-            document["_to"] = End(content, "_to");
+            document["_from"] = End(content, old, "_from");
+            document["_to"] = End(content, old, "_to");
         }
 
         document["_rev"] = keptRevision ?? data.Ticks.NextRevision();
@@ -86,13 +111,18 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
         {
             if (name is not ("_key" or "_id" or "_rev") && !(collection.IsEdge && name is "_from" or "_to"))
             {
-                document[name] = value?.DeepClone();
+                document[name] = Numbers.CanonicalCopy(value);
             }
         }
 
         if (old is not null && options.ShardKeys.Any(k => !JsonNode.DeepEquals(old[k], document[k])))
         {
             throw new DataError(400, 1469, "must not change the value of a shard key attribute");
+        }
+
+        if (keptRevision is null && !options.IsRestore && !options.SkipsValidation)
+        {
+            collection.Properties.Schema?.Check(document, old);
         }
 
         ThrowIfSet(old is null ? WriteFailurePoints.Insert : WriteFailurePoints.Modify);
@@ -109,8 +139,8 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
         }
     }
 
-    private static string End(JsonObject content, string name) =>
-        content[name] is JsonValue v && v.TryGetValue<string>(out var id) && id.IndexOf('/', StringComparison.Ordinal) > 0
+    private static string End(JsonObject content, JsonObject? old, string name) =>
+        content.TextAt(name) is { } id && (id == old.TextAt(name) || DocumentKeys.IsId(id))
             ? id
             : throw new DataError(400, 1233, "edge attribute missing or invalid");
 
@@ -135,9 +165,9 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
         }
     }
 
-    private string GivenKey(JsonNode given)
+    private string GivenKey(JsonNode? given)
     {
-        if (!collection.Properties.AllowUserKeys && !options.IsRestore)
+        if (given?.GetValueKind() == JsonValueKind.String && !collection.Properties.AllowUserKeys && !options.IsRestore)
         {
             throw new DataError(400, 1222, "unexpected document key");
         }
@@ -151,7 +181,7 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
     {
         if (collection.Properties.KeyType != "autoincrement")
         {
-            return data.Ticks.NextId().ToString(CultureInfo.InvariantCulture);
+            return KeyGenerators.Create(collection.Properties.KeyType, data.Ticks.NextId());
         }
 
         var (offset, step, last) = (collection.Properties.KeyOffset, Math.Max(collection.Properties.KeyIncrement, 1), collection.LastValue);

@@ -26,8 +26,13 @@ internal sealed record DocumentOptions
     /// <summary>False: a _rev in the body must be that of the document.</summary>
     public bool IgnoreRevs { get; init; } = true;
 
-    /// <summary>Whether the documents come from a dump, and keep their keys even where clients may not choose any.</summary>
+    /// <summary>Whether the documents come from a dump, so that they keep their keys and need not match the schema.</summary>
     public bool IsRestore { get; init; }
+
+    public bool SkipsValidation { get; init; }
+
+    /// <summary>The attribute whose number must grow for an update or a replacement to take effect.</summary>
+    public string? VersionAttribute { get; init; }
 
     /// <summary>On a shard: attributes that say to which shard a document belongs, so that no change may touch them.</summary>
     public IReadOnlyList<string> ShardKeys { get; init; } = [];
@@ -51,6 +56,8 @@ internal sealed record DocumentOptions
             MergeObjects = request.Query("mergeObjects") is null || request.QueryFlag("mergeObjects"),
             IgnoreRevs = request.Query("ignoreRevs") is null || request.QueryFlag("ignoreRevs"),
             IsRestore = request.QueryFlag("isRestore"),
+            SkipsValidation = request.QueryFlag("skipDocumentValidation"),
+            VersionAttribute = request.Query("versionAttribute"),
             IfMatch = Tag(request, "If-Match"),
         };
     }

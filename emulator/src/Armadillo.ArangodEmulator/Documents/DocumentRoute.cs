@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Collections;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Http;
 using Armadillo.ArangodEmulator.Server;
@@ -27,6 +28,7 @@ internal sealed class DocumentRoute(ServerContext server) : DataRoute(server)
             CheckWritable();
         }
 
+        BuiltInCollections.Provide(Server, request.Database, name);
         var documents = await CollectionsOf(request).FindAsync(request.Database, name, request.Aborted);
         CheckRights(request.Identity, request.Database, documents.CollectionName, writes: !reads);
         var options = DocumentOptions.From(request, documents.WaitForSync);
@@ -36,7 +38,7 @@ internal sealed class DocumentRoute(ServerContext server) : DataRoute(server)
         {
             var array = body as JsonArray ?? throw new DataError(400, 1227, "invalid document type");
             var all = new DocumentCommand(verb, options, [.. array.Select(static d => new DocumentItem(null, d))]);
-            return Many(all, await ApplyAsync(documents, all, request.Aborted));
+            return Many(request, all, await ApplyAsync(documents, all, request.Aborted));
         }
 
         var one = new DocumentCommand(verb, options, [new DocumentItem(key, reads || verb == DocumentVerb.Remove ? null : body)]);
@@ -87,23 +89,26 @@ internal sealed class DocumentRoute(ServerContext server) : DataRoute(server)
         return reply;
     }
 
-    private static Reply Many(DocumentCommand command, IReadOnlyList<DocumentOutcome> outcomes)
+    private Reply Many(ServerRequest request, DocumentCommand command, IReadOnlyList<DocumentOutcome> outcomes)
     {
         // Silent answers to arrays name the failures only.
         var silent = command.Options.Silent && command.Verb != DocumentVerb.Read;
+        var isForCoordinator = Server.State.Role == ServerRole.DbServer;
         var answers = new JsonArray(
-            [.. outcomes.Where(o => !silent || o.Error is not null).Select(static o => (JsonNode)(o.Answer ?? o.Error!.ToElement()))]);
+            [.. outcomes.Where(o => !silent || o.Error is not null).Select(o => o.Answer ?? o.Error!.ToElement(isForCoordinator))]);
         if (command.Verb == DocumentVerb.Read)
         {
             return new Reply(200, answers);
         }
 
-        var reply = new Reply(Status(command), answers);
+        // As recorded, the collection's own waitForSync counts only if something was written.
+        var isSynced = request.QueryFlag("waitForSync") || outcomes.Any(static o => o.Error is null);
+        var reply = new Reply(isSynced ? Status(command) : 202, silent && answers.Count == 0 ? new JsonObject() : answers);
         var errors = outcomes.Where(static o => o.Error is not null).GroupBy(static o => o.Error!.Number).OrderBy(static g => g.Key);
-        var counted = string.Join(",", errors.Select(static g => string.Create(CultureInfo.InvariantCulture, $"{g.Key}:{g.Count()}")));
+        var counted = string.Join(",", errors.Select(static g => string.Create(CultureInfo.InvariantCulture, $"\"{g.Key}\":{g.Count()}")));
         if (counted.Length > 0)
         {
-            reply.Headers["x-arango-error-codes"] = counted;
+            reply.Headers["x-arango-error-codes"] = $"{{{counted}}}";
         }
 
         return reply;

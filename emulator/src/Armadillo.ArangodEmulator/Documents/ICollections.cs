@@ -22,6 +22,9 @@ internal interface IDocuments
 
     bool IsEdge { get; }
 
+    /// <summary>The attributes that choose among several shards; empty if there is no such choice.</summary>
+    IReadOnlyList<string> ShardKeys => [];
+
     /// <summary>Waits until nobody holds the collection or one of the documents for a change of his own.</summary>
     /// <exception cref="DataError">500 and 18: somebody still holds the collection.</exception>
     Task PrepareWriteAsync(IReadOnlyCollection<string> keys, CancellationToken cancellationToken) => Task.CompletedTask;

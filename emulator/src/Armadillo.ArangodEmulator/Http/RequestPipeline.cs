@@ -102,7 +102,8 @@ internal sealed class RequestPipeline(ServerContext server, RouteTable routes)
     {
         if (missing)
         {
-            return !identity.IsAuthenticated
+            // Only those who could use the database may learn that it does not exist.
+            return identity.Level(parsed.Database) == User.None && identity.Level("_system") == User.None
                 ? UnauthorizedAsync(context)
                 : Answers.ErrorAsync(context, 404, 1228, "database not found");
         }
@@ -169,6 +170,12 @@ internal sealed class RequestPipeline(ServerContext server, RouteTable routes)
         if (context.Request.Headers.TransferEncoding.ToString().Contains("chunked", StringComparison.OrdinalIgnoreCase))
         {
             return Answers.ErrorAsync(context, 501, 9, $"{Product.EmulatorName} takes no chunked requests, as arangod takes none");
+        }
+
+        if (context.Request is { ContentLength: > 0, ContentType: { } type }
+            && type.StartsWith("application/x-velocypack", StringComparison.OrdinalIgnoreCase))
+        {
+            return Answers.ErrorAsync(context, 501, 9, $"{Product.EmulatorName} does not emulate VelocyPack; let the driver send JSON");
         }
 
         return routes.Find(path) is { } found

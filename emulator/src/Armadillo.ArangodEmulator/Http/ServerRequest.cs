@@ -36,6 +36,9 @@ internal sealed class ServerRequest(
     /// <summary>True for true, yes, on, 1 and so on.</summary>
     public bool QueryFlag(string name) => Query(name) is { } text && Options.OptionNumbers.TryBoolean(text, out var value) && value;
 
+    /// <summary>Null if the request does not have the parameter.</summary>
+    public bool? OptionalFlag(string name) => Query(name) is null ? null : QueryFlag(name);
+
     public Task JsonAsync(int status, JsonNode? body) => Answers.JsonAsync(Context, status, body);
 
     /// <summary>200 with error, code and the keys of <paramref name="content"/>.</summary>

@@ -31,8 +31,9 @@ internal sealed class ImportBody
     /// <param name="text">The body.</param>
     /// <param name="type">documents, array, list or auto; anything else means rows.</param>
     /// <param name="firstLine">What the rows are counted from, beside the first one.</param>
+    /// <param name="ignoresMissing">Whether rows may have any number of values.</param>
     /// <exception cref="DataError">400: the body as a whole is wrong.</exception>
-    public static ImportBody Read(string text, string? type, int firstLine)
+    public static ImportBody Read(string text, string? type, int firstLine, bool ignoresMissing)
     {
         var body = new ImportBody();
         switch (type)
@@ -47,7 +48,7 @@ internal sealed class ImportBody
                     : Unreadable(position, line));
                 break;
             default:
-                body.ReadRows(text, firstLine);
+                body.ReadRows(text, firstLine, ignoresMissing);
                 break;
         }
 
@@ -84,7 +85,7 @@ internal sealed class ImportBody
         _items.AddRange(documents.Select(static (d, i) => new ImportItem(i + 1, d, null)));
     }
 
-    private void ReadRows(string text, int firstLine)
+    private void ReadRows(string text, int firstLine, bool ignoresMissing)
     {
         var end = text.IndexOf('\n', StringComparison.Ordinal);
         if (end < 0)
@@ -100,7 +101,7 @@ internal sealed class ImportBody
         ReadLines(text[(end + 1)..], firstLine, (line, position) => Parse(line) switch
         {
             (false, _) => Unreadable(position, line),
-            (_, JsonArray values) when values.Count == keys.Count => new ImportItem(position, Row(keys, values), null),
+            (_, JsonArray values) when ignoresMissing || values.Count == keys.Count => new ImportItem(position, Row(keys, values), null),
             (_, JsonArray values) => new ImportItem(
                 position, null, $"{At(position)}wrong number of JSON values (got {values.Count}, expected {keys.Count})"),
             _ => new ImportItem(position, null, $"{At(position)}no valid JSON array data"),
@@ -111,7 +112,7 @@ internal sealed class ImportBody
     private static JsonObject Row(JsonArray keys, JsonArray values)
     {
         var row = new JsonObject();
-        for (var i = 0; i < keys.Count; i++)
+        for (var i = 0; i < Math.Min(keys.Count, values.Count); i++)
         {
             if (values[i] is { } value)
             {

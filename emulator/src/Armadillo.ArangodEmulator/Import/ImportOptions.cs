@@ -29,6 +29,12 @@ internal sealed record ImportOptions
 
     public string ToPrefix { get; init; } = "";
 
+    /// <summary>Whether the prefixes also replace the collections that the ends name.</summary>
+    public bool OverwritesPrefix { get; init; }
+
+    /// <summary>Whether a row may have more or fewer values than there are names.</summary>
+    public bool IgnoresMissing { get; init; }
+
     public int Line { get; init; }
 
     /// <exception cref="DataError">400 and 1232: no collection is named.</exception>
@@ -45,6 +51,8 @@ internal sealed record ImportOptions
         OnDuplicate = request.Query("onDuplicate") is "update" or "replace" or "ignore" ? request.Query("onDuplicate")! : "error",
         FromPrefix = Prefix(request.Query("fromPrefix")),
         ToPrefix = Prefix(request.Query("toPrefix")),
+        OverwritesPrefix = request.QueryFlag("overwriteCollectionPrefix"),
+        IgnoresMissing = request.QueryFlag("ignoreMissing"),
         Line = int.TryParse(request.Query("line"), out var line) ? line : 0,
     };
 

@@ -31,7 +31,7 @@ internal sealed class ImportRoute(ServerContext server) : DataRoute(server)
         CheckWritable();
         var options = ImportOptions.From(request);
         var text = Encoding.UTF8.GetString((await StrictJson.ReadAsync(request.Context.Request, request.Aborted)).Span);
-        var read = ImportBody.Read(text, options.Type, options.Line);
+        var read = ImportBody.Read(text, options.Type, options.Line, options.IgnoresMissing);
         var documents = await OpenAsync(request, Server.Collections, options.Collection);
         if (!options.Complete && !options.Overwrite)
         {

@@ -128,14 +128,14 @@ internal sealed class ImportRun(ImportOptions options, IDocuments documents)
         return null;
     }
 
-    private static void Complete(JsonObject edge, string end, string prefix)
+    private void Complete(JsonObject edge, string end, string prefix)
     {
         if (prefix.Length > 0 && edge[end] is JsonValue value)
         {
             var text = Text(value) ?? (value.TryGetValue<long>(out var number) ? number.ToString(CultureInfo.InvariantCulture) : null);
-            if (text is not null && !text.Contains('/', StringComparison.Ordinal))
+            if (text is not null && (options.OverwritesPrefix || !text.Contains('/', StringComparison.Ordinal)))
             {
-                edge[end] = prefix + text;
+                edge[end] = prefix + text.Split('/', 2)[^1];
             }
         }
     }

@@ -8,7 +8,7 @@ namespace Armadillo.ArangodEmulator.Indexes;
 internal sealed class CollectionIndex(IndexDefinition definition)
 {
     private readonly IReadOnlyList<string> _fields = definition.Fields;
-    private readonly IReadOnlyList<string> _held = [.. definition.PrefixFields, .. definition.Fields];
+    private readonly IndexField[] _held = [.. definition.PrefixFields.Concat(definition.Fields).Select(static f => new IndexField(f))];
     private readonly bool _isMultiDimensional = IndexTypes.IsMultiDimensional(definition.Type);
     private Dictionary<string, string> _keysByValues = new(StringComparer.Ordinal);
 
@@ -22,17 +22,22 @@ internal sealed class CollectionIndex(IndexDefinition definition)
             throw new DataError(400, 1561, "invalid arithmetic value");
         }
 
-        if (Definition.Unique && Values(document) is { } values && _keysByValues.TryGetValue(values, out var owner) && owner != (string?)document["_key"])
+        var key = (string)document["_key"]!;
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var values in UniqueEntries(document))
         {
-            var fields = string.Join(", ", Definition.Fields);
-            throw new DataError(
-                409, 1210, $"unique constraint violated - in index {Definition.Name} of type {Definition.Type} over '{fields}'; conflicting key: {owner}");
+            var owner = KeyOf(values) ?? key;
+            if (owner != key || (!seen.Add(values) && !Definition.Deduplicates))
+            {
+                var index = $"{Definition.Name} of type {Definition.Type} over '{string.Join(", ", _fields)}'";
+                throw new DataError(409, 1210, $"unique constraint violated - in index {index}; conflicting key: {owner}");
+            }
         }
     }
 
     public void Add(JsonObject document)
     {
-        if (Definition.Unique && Values(document) is { } values)
+        foreach (var values in UniqueEntries(document))
         {
             _keysByValues[values] = (string)document["_key"]!;
         }
@@ -41,7 +46,7 @@ internal sealed class CollectionIndex(IndexDefinition definition)
     public void Remove(JsonObject document)
     {
         // A copy that catches up gets the new owner of some values before the old one goes.
-        if (Definition.Unique && Values(document) is { } values && _keysByValues.TryGetValue(values, out var owner) && owner == (string?)document["_key"])
+        foreach (var values in UniqueEntries(document).Where(values => KeyOf(values) == (string?)document["_key"]))
         {
             _keysByValues.Remove(values);
         }
@@ -62,32 +67,45 @@ internal sealed class CollectionIndex(IndexDefinition definition)
             return 1;
         }
 
-        var values = documents.Select(Values).OfType<string>().ToList();
+        var values = documents.SelectMany(Entries).ToList();
         return values.Count == 0 ? 1 : values.Distinct(StringComparer.Ordinal).Count() / (double)values.Count;
     }
 
-    /// <summary>The indexed values as one text; null for a document that a sparse index does not hold.</summary>
-    public string? Values(JsonObject document)
+    /// <summary>Each combination of indexed values as one text; none for a document that the index does not hold.</summary>
+    public List<string> Entries(JsonObject document)
     {
         if (_isMultiDimensional && !HasNumbers(document))
         {
-            return null;
+            return [];
         }
 
-        var values = new JsonArray();
+        List<string> entries = [""];
         foreach (var field in _held)
         {
-            var value = At(document, field);
-            if (value is null && Definition.Sparse)
+            if (field.Read(document, Definition.Sparse) is not { } values)
             {
-                return null;
+                // As in the source, the fields before a missing array still make an entry.
+                return field == _held[0] ? [] : entries;
             }
 
-            values.Add(value is JsonValue v && v.GetValueKind() == JsonValueKind.Number ? Numbers.Canonical(v) : value?.DeepClone());
+            entries = [.. entries.SelectMany(_ => values, static (prefix, value) => $"{prefix}{ToText(value)},")];
         }
 
-        return values.ToJsonString();
+        return entries;
     }
+
+    /// <summary>Equal values have equal texts, whatever the order of their attributes.</summary>
+    private static string ToText(JsonNode? value) => value switch
+    {
+        null => "null",
+        JsonArray items => $"[{string.Join(',', items.Select(ToText))}]",
+        JsonObject members =>
+            $"{{{string.Join(',', members.Select(static m => $"{ToText(m.Key)}:{ToText(m.Value)}").Order(StringComparer.Ordinal))}}}",
+        _ when value.GetValueKind() == JsonValueKind.Number => Numbers.Canonical(value.AsValue()).ToJsonString(),
+        _ => value.ToJsonString(),
+    };
+
+    private List<string> UniqueEntries(JsonObject document) => Definition.Unique ? Entries(document) : [];
 
     private bool HasNumbers(JsonObject document) =>
         _fields.All(f => At(document, f) is JsonValue v && v.GetValueKind() == JsonValueKind.Number);

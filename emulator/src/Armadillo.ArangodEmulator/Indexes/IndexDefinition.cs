@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Cluster;
 using Armadillo.ArangodEmulator.Databases;
 
 namespace Armadillo.ArangodEmulator.Indexes;
@@ -17,7 +18,7 @@ internal sealed class IndexDefinition
 
     public string Type => (string)_content["type"]!;
 
-    public IReadOnlyList<string> Fields => [.. ((JsonArray)_content["fields"]!).Select(static f => (string)f!)];
+    public IReadOnlyList<string> Fields => [.. ((JsonArray)_content["fields"]!).Select(static f => f.TextAt("name") ?? (string)f!)];
 
     /// <summary>What an index of type mdi-prefixed holds beside its numbers.</summary>
     public IReadOnlyList<string> PrefixFields => [.. (_content["prefixFields"] as JsonArray ?? []).Select(static f => (string)f!)];
@@ -25,6 +26,9 @@ internal sealed class IndexDefinition
     public bool Unique => (bool)_content["unique"]!;
 
     public bool Sparse => (bool)_content["sparse"]!;
+
+    /// <summary>Whether equal elements of one array count once.</summary>
+    public bool Deduplicates => (bool?)_content["deduplicate"] ?? true;
 
     /// <summary>Of a ttl index: how long after the time in its field a document goes.</summary>
     public TimeSpan? ExpireAfter => Type == IndexTypes.Ttl ? TimeSpan.FromSeconds(_content["expireAfter"]!.GetValue<double>()) : null;
@@ -80,7 +84,7 @@ internal sealed class IndexDefinition
     }
 
     /// <summary>The same index under whatever name.</summary>
-    public bool IsLike(IndexDefinition other) => Essence() == other.Essence();
+    public bool IsLike(IndexDefinition other) => JsonNode.DeepEquals(Essence(), other.Essence());
 
     /// <summary>Whether everything that an index needs is there: definitions also come from the agency and from logs.</summary>
     /// <exception cref="DataError">400 and 10.</exception>
@@ -110,7 +114,7 @@ internal sealed class IndexDefinition
     private static JsonObject Sorted(JsonObject content) =>
         new(content.OrderBy(static a => a.Key, StringComparer.Ordinal).Select(static a => KeyValuePair.Create(a.Key, a.Value?.DeepClone())));
 
-    private string Essence()
+    private JsonObject Essence()
     {
         var essence = ToJson();
         foreach (var other in (string[])["id", "name", "estimates", "cacheEnabled", "selectivityEstimate", "storedValues"])
@@ -118,6 +122,6 @@ internal sealed class IndexDefinition
             essence.Remove(other);
         }
 
-        return essence.ToJsonString();
+        return essence;
     }
 }

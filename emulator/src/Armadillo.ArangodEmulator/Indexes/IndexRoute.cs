@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Http;
+using Armadillo.ArangodEmulator.Search;
 using Armadillo.ArangodEmulator.Server;
 
 namespace Armadillo.ArangodEmulator.Indexes;
@@ -23,17 +24,35 @@ internal sealed class IndexRoute(ServerContext server, IIndexes indexes) : DataR
         CheckRights(request.Identity, request.Database, found.CollectionName, writes: !request.IsGet);
         if (!request.IsGet)
         {
+            CheckRights(request, request.Database);
             CheckWritable();
         }
 
         return (request.Method, request.Suffixes) switch
         {
-            ("GET", []) => List(await found.AllAsync(request.Aborted)),
+            ("GET", []) => await ListAsync(request, found),
             ("GET", [_, var id]) => new Reply(200, Ended(await GetAsync(found, id, request.Aborted), 200)),
-            ("POST", []) => await CreateAsync(found, BodyObject(body), Server.Names, request.Aborted),
+            ("POST", []) => await CreateAsync(request, found, BodyObject(body)),
             ("DELETE", [_, var id]) => await DropAsync(found, id, request.Aborted),
             _ => throw NotHere(request),
         };
+    }
+
+    private async Task<Reply> ListAsync(ServerRequest request, ICollectionIndexes found)
+    {
+        if (request.QueryFlag("withHidden") && new SearchCatalog(Server, request.Database).IsLinked(found.CollectionName))
+        {
+            throw DataError.NotEmulated("the hidden indexes of views");
+        }
+
+        var all = await found.AllAsync(request.Aborted);
+        foreach (var index in request.QueryFlag("withStats") ? all : [])
+        {
+            // The emulator has neither index files nor caches.
+            index["figures"] = new JsonObject { ["memory"] = 0, ["cacheInUse"] = false, ["cacheSize"] = 0, ["cacheUsage"] = 0 };
+        }
+
+        return List(all);
     }
 
     private static Reply List(IReadOnlyList<JsonObject> all) => Reply.Ok(new JsonObject
@@ -42,18 +61,20 @@ internal sealed class IndexRoute(ServerContext server, IIndexes indexes) : DataR
         ["identifiers"] = new JsonObject(all.Select(static i => KeyValuePair.Create((string)i["id"]!, (JsonNode?)i.DeepClone()))),
     });
 
-    private static async Task<Reply> CreateAsync(
-        ICollectionIndexes indexes, JsonObject body, NameRules rules, CancellationToken cancellationToken)
+    private async Task<Reply> CreateAsync(ServerRequest request, ICollectionIndexes found, JsonObject body)
     {
         try
         {
             var name = IndexTypes.Text(body["name"]) is { Length: > 0 } given ? given : null;
             if (name is not null)
             {
-                rules.CheckIndex(name);
+                Server.Names.CheckIndex(name);
             }
 
-            var (answer, isNew) = await indexes.EnsureAsync(IndexTypes.Read(body), name, cancellationToken);
+            var attributes = IndexTypes.Text(body["type"]) == InvertedIndex.Type
+                ? InvertedIndex.Read(body, await UsableAnalyzers.LoadAsync(Server, request.Database, request.Aborted))
+                : IndexTypes.Read(body);
+            var (answer, isNew) = await found.EnsureAsync(attributes, name, request.Aborted);
             var status = isNew ? 201 : 200;
             return new Reply(status, Ended(answer, status));
         }

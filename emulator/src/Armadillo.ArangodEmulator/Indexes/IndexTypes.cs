@@ -34,17 +34,12 @@ internal static class IndexTypes
             return MultiDimensional(body, type);
         }
 
-        if (body["storedValues"] is not (null or JsonArray { Count: 0 }))
-        {
-            throw DataError.NotEmulated("stored values of an index");
-        }
-
-        return type switch
+        var index = type switch
         {
             Persistent or Hash or Skiplist => new JsonObject
             {
                 ["type"] = type,
-                ["fields"] = Fields(body, int.MaxValue),
+                ["fields"] = Fields(body, int.MaxValue, allowsArrays: true),
                 ["unique"] = Flag(body, "unique", false),
                 ["sparse"] = Flag(body, "sparse", false),
                 ["deduplicate"] = Flag(body, "deduplicate", true),
@@ -63,8 +58,21 @@ internal static class IndexTypes
                 throw BadParameter("cannot index a sub-attribute in this type of index"),
             Ttl => Sparse(body, type, 1, new JsonObject { ["estimates"] = Flag(body, "estimates", true), ["expireAfter"] = ExpireAfter(body) }),
             Fulltext => Sparse(body, type, 1, new JsonObject { ["minLength"] = body["minLength"]?.DeepClone() ?? 2 }),
-            _ => throw DataError.NotEmulated($"indexes of type '{type}'"),
+            "vector" or "zkd" or "geo1" or "geo2" => throw DataError.NotEmulated($"indexes of type '{type}'"),
+            _ => throw BadParameter($"invalid index type '{type}'"),
         };
+        if (type is Persistent or Hash or Skiplist && body["storedValues"] is not (null or JsonArray { Count: 0 }))
+        {
+            var stored = Names(body, "storedValues", MostExtraFields);
+            if (stored.Select(Text).Intersect(index["fields"]!.AsArray().Select(Text)).Any())
+            {
+                throw BadParameter("duplicate attribute name (overlap between index fields and index stored values list)");
+            }
+
+            index["storedValues"] = stored;
+        }
+
+        return index;
     }
 
     /// <summary>Whether an index of the type holds numbers only, as points in space.</summary>
@@ -129,14 +137,23 @@ internal static class IndexTypes
         ? v.DeepClone()
         : throw BadParameter("expireAfter attribute must be a number");
 
-    private static JsonArray Fields(JsonObject body, int most)
+    private static JsonArray Fields(JsonObject body, int most, bool allowsArrays = false)
     {
         var fields = Names(body, "fields", most);
-        return fields.Any(static f => Text(f)!.Contains("[*]", StringComparison.Ordinal))
-            ? throw DataError.NotEmulated("indexes over the elements of arrays")
-            : fields.Any(static f => Text(f) is "_id" || Text(f)!.EndsWith("._id", StringComparison.Ordinal))
-                ? throw BadParameter("_id attribute cannot be indexed")
-                : fields;
+        foreach (var field in fields.Select(static f => (string)f!))
+        {
+            if (field == "_id" || field.EndsWith("._id", StringComparison.Ordinal))
+            {
+                throw BadParameter("_id attribute cannot be indexed");
+            }
+
+            if (field.AsSpan().Count(IndexField.Expansion) > (allowsArrays ? 1 : 0))
+            {
+                throw BadParameter($"too many [*] expansions in '{field}' for this type of index");
+            }
+        }
+
+        return fields;
     }
 
     /// <summary>Names of attributes, each of them once.</summary>

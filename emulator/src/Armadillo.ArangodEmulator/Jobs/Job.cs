@@ -5,6 +5,8 @@ namespace Armadillo.ArangodEmulator.Jobs;
 /// <summary>A request that its sender did not wait for, and its answer.</summary>
 internal sealed class Job(string id, string user, HttpContext context, CancellationTokenSource cancellation)
 {
+    public required DateTimeOffset StartedAt { get; init; }
+
     public string Id { get; } = id;
 
     public string User { get; } = user;

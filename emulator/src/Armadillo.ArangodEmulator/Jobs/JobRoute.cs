@@ -24,7 +24,7 @@ internal sealed class JobRoute(ServerContext server) : IRoute
         ("PUT", [var id]) => WithAsync(request, id, IsDone, FetchAsync),
         ("PUT", [var id, "cancel"]) => WithAsync(request, id, static _ => true, CancelAsync),
         ("DELETE", ["all"]) => RemoveAsync(request, static _ => true),
-        ("DELETE", ["expired"]) when Stamp(request) is { } stamp => RemoveAsync(request, j => j.DoneAt < stamp),
+        ("DELETE", ["expired"]) when Stamp(request) is { } stamp => RemoveAsync(request, j => (j.DoneAt ?? j.StartedAt) < stamp),
         ("DELETE", [not "expired" and var id]) => WithAsync(request, id, static _ => true, (r, job) =>
         {
             Jobs.Remove(job);
@@ -91,10 +91,10 @@ internal sealed class JobRoute(ServerContext server) : IRoute
         await OkAsync(request);
     }
 
-    /// <summary>Jobs that still run stay.</summary>
+    /// <summary>A job that still runs continues, but its response is not kept.</summary>
     private Task RemoveAsync(ServerRequest request, Func<Job, bool> which)
     {
-        foreach (var job in Jobs.List(request.Identity, done: true).Where(which).ToList())
+        foreach (var job in Jobs.List(request.Identity, done: false).Concat(Jobs.List(request.Identity, done: true)).Where(which).ToList())
         {
             Jobs.Remove(job);
         }

@@ -32,7 +32,11 @@ internal sealed class JobStore(TimeProvider time)
         }
 
         var begins = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var job = new Job(id, user, context, cancellation) { Answered = RunAsync(id, begins.Task, context, run) };
+        var job = new Job(id, user, context, cancellation)
+        {
+            StartedAt = time.GetUtcNow(),
+            Answered = RunAsync(id, begins.Task, context, run),
+        };
         _jobs[id] = job;
         begins.SetResult();
     }

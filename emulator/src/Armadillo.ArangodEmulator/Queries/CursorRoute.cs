@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Collections;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Http;
@@ -60,6 +61,7 @@ internal sealed class CursorRoute(ServerContext server) : DataRoute(server)
             return new UserDocuments(Server.Users);
         }
 
+        BuiltInCollections.Provide(Server, request.Database, name);
         var documents = await collections.FindAsync(request.Database, name, request.Aborted);
         CheckRights(request.Identity, request.Database, documents.CollectionName, writes);
         return documents;

@@ -44,21 +44,25 @@ internal static class QueryBinding
         }
     }
 
-    /// <summary>As in the source, a collection must not occur after a write to it, nor outside the subquery that writes to it.</summary>
+    /// <summary>As in the source, a collection must not occur after a write to it.</summary>
     private static void OpenCollections(ParsedQuery query, QueryContext context)
     {
         var written = new HashSet<QueryCollection>();
-        var firstLevels = new Dictionary<QueryCollection, int>();
         foreach (var use in query.Collections)
         {
-            var collection = use.Collection.Open(context);
+            var name = use.Collection.GetName(context);
             if (use.Kind == AccessKind.Declaration)
             {
+                if (context.Data.TryOpen(name) is not null || !context.Data.IsView(name))
+                {
+                    context.Data.Declare(name);
+                }
+
                 continue;
             }
 
-            firstLevels.TryAdd(collection, use.Level);
-            if (written.Contains(collection) || (use.Kind == AccessKind.Write && firstLevels[collection] < use.Level))
+            var collection = context.Data.Declare(name);
+            if (written.Contains(collection))
             {
                 throw ParsedQuery.AccessAfterModification($"collection '{collection.Name}'");
             }

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Graphs;
-using Armadillo.ArangodEmulator.Server;
 using Armadillo.ArangodEmulator.Queries.Errors;
 using Armadillo.ArangodEmulator.Queries.Expressions;
 using Armadillo.ArangodEmulator.Queries.Modifications;
@@ -10,6 +9,8 @@ using Armadillo.ArangodEmulator.Queries.Operations;
 using Armadillo.ArangodEmulator.Queries.Parsing;
 using Armadillo.ArangodEmulator.Queries.Runtime;
 using Armadillo.ArangodEmulator.Queries.Values;
+using Armadillo.ArangodEmulator.Search;
+using Armadillo.ArangodEmulator.Server;
 
 namespace Armadillo.ArangodEmulator.Queries;
 
@@ -37,9 +38,23 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
         var maxRuntime = request.Options["maxRuntime"].Number;
         using var timeout = new CancellationTokenSource(maxRuntime > 0 ? Seconds(maxRuntime) : Timeout.InfiniteTimeSpan, server.Time);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        if (request.Options["usePlanCache"].IsTrue)
+        {
+            server.Queries.PlanCacheUsers[request.Database] = true;
+        }
+
+        var context = CreateContext(ends.Token);
         try
         {
-            return Run(CreateContext(ends.Token), ends);
+            return Run(context, ends);
+        }
+        catch (DataError e) when (e.Number == 11 && request.Options["skipInaccessibleCollections"].IsTrue)
+        {
+            throw DataError.NotEmulated("skipInaccessibleCollections");
+        }
+        catch (DataError e) when (e.Number != DataError.NotImplemented && MayHaveCommitted(context))
+        {
+            throw DataError.NotEmulated($"the intermediate commits of a query that fails ({e.Message})");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -72,6 +87,15 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
         } when error.Number == 32 => "[node #3: EnumerateListNode] [node #4: SortNode] [node #4: SortNode] [node #5: ReturnNode] ",
         _ => "",
     };
+
+    /// <summary>Returns whether arangod might have kept a part of the writes, because the query has asked for that.</summary>
+    private bool MayHaveCommitted(QueryContext context)
+    {
+        return !request.IsInStreamTransaction && context.Attempted > 1
+            && (Reaches(context.Attempted, "intermediateCommitCount") || Reaches(context.Memory.Peak, "intermediateCommitSize"));
+
+        bool Reaches(long amount, string option) => request.Options[option].Number is > 0 and var limit && amount >= limit;
+    }
 
     private Cursor Run(QueryContext context, CancellationTokenSource ends)
     {
@@ -138,7 +162,8 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
         _store.Enter();
         try
         {
-            return new QueryTransaction(server, query, row.Context, _store).Run(() => query.Root.Run(row));
+            var maxSize = request.Options["maxTransactionSize"].Number is > 0 and var bytes ? (long)bytes : long.MaxValue;
+            return new QueryTransaction(server, query, row.Context, _store, maxSize).Run(() => query.Root.Run(row));
         }
         finally
         {
@@ -181,6 +206,7 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
             Order = new ValueOrder(server.Collation),
             Memory = new QueryMemory(MemoryLimit()),
             Warnings = new QueryWarnings(warningCount, failsOnWarning),
+            Rules = new OptimizerRules(request.Options["optimizer"]["rules"]),
             Time = server.Time,
             ServerVersion = Product.ServerVersion,
             User = request.User.Length > 0 ? request.User : null,
@@ -196,6 +222,7 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
             Database = request.Database,
             Graphs = new(() =>
                 [.. _store.Wait(new GraphStore(server).AllAsync(request.Database, cancellationToken)).Select(Graph.FromDocument)]),
+            IsView = name => IViews.Of(server, request.Database).Find(name) is not null,
             RequiresWith = !isSingle || server.Options.Flag("query.require-with"),
             DeducesVertexCollections = Product.IsAtLeast(3, 12, 6),
             ObservesOwnWrites = new(() => isSingle || (string?)server.Databases.Describe(request.Database)["sharding"] == "single"),
@@ -226,6 +253,7 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
                 Written = context.Written,
                 Ignored = context.Ignored,
                 Scanned = context.Scanned,
+                LookedUp = context.LookedUp,
                 Filtered = context.Filtered,
 
                 // As in the source, it is never less than the number of results, also without a LIMIT.

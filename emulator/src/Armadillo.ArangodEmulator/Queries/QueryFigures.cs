@@ -9,9 +9,9 @@ internal sealed record QueryFigures
 
     public int Ignored { get; init; }
 
-    public int Scanned { get; init; }
+    public long Scanned { get; init; }
 
-    public int Filtered { get; init; }
+    public long Filtered { get; init; }
 
     /// <summary>Documents found through an index.</summary>
     public int LookedUp { get; init; }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Options;
@@ -9,6 +10,9 @@ internal sealed class QueryTracking(OptionValues options, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Entry> _databases = new(StringComparer.Ordinal);
+
+    /// <summary>The databases in whose plan cache arangod would have entries.</summary>
+    public ConcurrentDictionary<string, bool> PlanCacheUsers { get; } = new(StringComparer.Ordinal);
 
     public QueryTrackingOptions Options(string database)
     {

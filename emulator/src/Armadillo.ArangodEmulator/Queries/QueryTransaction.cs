@@ -6,7 +6,7 @@ using Armadillo.ArangodEmulator.Queries.Runtime;
 namespace Armadillo.ArangodEmulator.Queries;
 
 /// <summary>Makes the writes of a query atomic, unless the query is part of a client's transaction.</summary>
-internal sealed class QueryTransaction(ServerContext server, ParsedQuery query, QueryContext context, StoreLock store)
+internal sealed class QueryTransaction(ServerContext server, ParsedQuery query, QueryContext context, StoreLock store, long maxSize)
 {
     /// <summary>
     /// A transaction copies the index of each collection that it writes to. A query that writes once, as the last thing that can fail,
@@ -15,7 +15,7 @@ internal sealed class QueryTransaction(ServerContext server, ParsedQuery query, 
     private bool IsNeeded =>
         query.NeedsTransaction
         || query.Modifications.Exists(static write => write.Settings["exclusive"].IsTrue)
-        || (query.Modifications.Count > 0 && (context.Warnings.AreErrors || context.Memory.IsRestricted));
+        || (query.Modifications.Count > 0 && (context.Warnings.AreErrors || context.Memory.IsRestricted || maxSize < long.MaxValue));
 
     public T Run<T>(Func<T> run)
     {
@@ -58,7 +58,7 @@ internal sealed class QueryTransaction(ServerContext server, ParsedQuery query, 
             static write => write.Settings["exclusive"].IsTrue ? AccessMode.Exclusive : AccessMode.Write,
             StringComparer.Ordinal);
         var waitsForSync = query.Modifications.Exists(static write => write.WaitsForSync);
-        var options = new TransactionOptions(modes, true, waitsForSync, TransactionOptions.DefaultLockTimeout, long.MaxValue);
+        var options = new TransactionOptions(modes, true, waitsForSync, TransactionOptions.DefaultLockTimeout, maxSize);
         var id = store.Wait(server.NextOwnIdAsync(context.Cancellation).AsTask());
         return store.Wait(server.BeginTransactionAsync(id, context.Data.Database, options, context.Cancellation));
     }

@@ -36,6 +36,8 @@ internal sealed class ShardRoute(ServerContext server) : DataRoute(server)
                 return new Reply(200, new JsonArray([.. await documents.AllAsync(request.Aborted)]));
             case ("GET", "count"):
                 return new Reply(200, new JsonObject { ["count"] = CheckLeads(shard, collection).Count });
+            case ("GET", "schema"):
+                return new Reply(200, new JsonObject { ["schema"] = CheckLeads(shard, collection).Properties.Schema?.ToJson() });
             case ("GET", "figures"):
                 lock (Server.Data.Gate)
                 {

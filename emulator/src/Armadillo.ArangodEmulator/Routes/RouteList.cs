@@ -48,7 +48,7 @@ internal static class RouteList
         new ReloadRoute(),
         .. Data(server),
         new TaskRoute(),
-        new EmptyListsRoute(),
+        new EmptyListsRoute(server),
         new ForwardedRoute(server, new JobRoute(server), hasIds: true),
         new AccessTokenRoute(server),
         new OptionsRoute(server),

@@ -12,7 +12,8 @@ internal sealed class VersionRoute(ServerContext server) : IRoute
     public Task HandleAsync(ServerRequest request)
     {
         var body = new JsonObject { ["server"] = "arango", ["license"] = Product.License };
-        if (request.Identity.IsAdmin || !server.Options.Flag("server.harden"))
+        var showsVersion = request.Identity.IsAdmin || !server.Options.Flag("server.harden");
+        if (showsVersion)
         {
             body["version"] = Product.ServerVersion;
             body["apiVersions"] = new JsonArray("v0");
@@ -20,7 +21,7 @@ internal sealed class VersionRoute(ServerContext server) : IRoute
             body["requestedApiVersion"] = "v0";
         }
 
-        if (request.QueryFlag("details") && request.Identity.IsAdmin)
+        if (request.QueryFlag("details") && showsVersion)
         {
             var details = Product.Details(
                 server.Options.Flag("emulator.failure-tests"),

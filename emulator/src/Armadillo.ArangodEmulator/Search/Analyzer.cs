@@ -3,10 +3,7 @@ using Armadillo.ArangodEmulator.Databases;
 
 namespace Armadillo.ArangodEmulator.Search;
 
-/// <summary>
-/// What an analyzer says about itself. Nothing is analyzed here: those are taken whose properties are known in the form in which arangod
-/// keeps them.
-/// </summary>
+/// <summary>The definition of an analyzer. Nothing is analyzed.</summary>
 internal sealed record Analyzer(string Type, JsonObject Properties, JsonArray Features)
 {
     public const string Identity = "identity";
@@ -19,7 +16,7 @@ internal sealed record Analyzer(string Type, JsonObject Properties, JsonArray Fe
     private static readonly (string Name, string? Needs)[] _features =
         [("frequency", null), ("position", "frequency"), ("offset", "position"), ("norm", null)];
 
-    /// <exception cref="DataError">The request is wrong, or the type is not emulated.</exception>
+    /// <exception cref="DataError">The request is wrong.</exception>
     public static Analyzer FromRequest(JsonObject body)
     {
         var type = Text(body["type"]) ?? throw new DataError(400, 10, $"invalid 'type', {Form}");
@@ -29,7 +26,7 @@ internal sealed record Analyzer(string Type, JsonObject Properties, JsonArray Fe
             JsonObject properties => properties,
             _ => throw new DataError(400, 10, $"invalid 'properties', {Form}"),
         };
-        return new Analyzer(type, Kept(type, given), ReadFeatures(body["features"]));
+        return new Analyzer(type, AnalyzerProperties.Read(type, given), ReadFeatures(body["features"]));
     }
 
     public static Analyzer FromDocument(JsonObject document) =>
@@ -45,33 +42,7 @@ internal sealed record Analyzer(string Type, JsonObject Properties, JsonArray Fe
         ["features"] = Features.DeepClone(),
     };
 
-    /// <summary>The properties that the type has, and what is said of those that the request leaves out.</summary>
-    private static JsonObject Kept(string type, JsonObject given) => type switch
-    {
-        Identity => [],
-        "delimiter" => new JsonObject { ["delimiter"] = Needed(given, "delimiter") },
-        "stem" => new JsonObject { ["locale"] = Needed(given, "locale") },
-        "norm" => new JsonObject
-        {
-            ["locale"] = Needed(given, "locale"),
-            ["case"] = Text(given["case"]) ?? "none",
-            ["accent"] = given["accent"]?.DeepClone() ?? true,
-        },
-        TextType when given["stopwords"] is JsonArray words && !given.ContainsKey("edgeNgram") => new JsonObject
-        {
-            ["locale"] = Needed(given, "locale"),
-            ["case"] = Text(given["case"]) ?? "lower",
-            ["stopwords"] = words.DeepClone(),
-            ["accent"] = given["accent"]?.DeepClone() ?? false,
-            ["stemming"] = given["stemming"]?.DeepClone() ?? true,
-        },
-        _ => throw DataError.NotEmulated($"analyzers of type '{type}' with these properties"),
-    };
-
-    private static string Needed(JsonObject given, string name) => Text(given[name])
-        ?? throw new DataError(400, 10, $"Failure initializing an arangosearch analyzer instance: property '{name}' is missing");
-
-    private static JsonArray ReadFeatures(JsonNode? node)
+    public static JsonArray ReadFeatures(JsonNode? node)
     {
         var wanted = node switch
         {

@@ -9,9 +9,6 @@ namespace Armadillo.ArangodEmulator.Search;
 /// <summary>/_api/analyzer: those that every server has, as they were recorded, and those that were made.</summary>
 internal sealed class AnalyzerRoute(ServerContext server) : DataRoute(server)
 {
-    // In the recorded order.
-    private static readonly string[] _languages = ["es", "nl", "", "de", "no", "pt", "ru", "en", "it", "fi", "sv", "zh", "fr"];
-
     private readonly AnalyzerStore _store = new(server);
 
     public override IEnumerable<string> Paths => ["/_api/analyzer"];
@@ -19,38 +16,17 @@ internal sealed class AnalyzerRoute(ServerContext server) : DataRoute(server)
     protected override async Task<Reply> AnswerAsync(ServerRequest request, JsonNode? body) => (request.Method, request.Suffixes) switch
     {
         ("GET" or "HEAD", []) => await ListAsync(request),
-        ("GET" or "HEAD", [var name]) when BuiltIn(name) is { } present => Reply.Ok(present.ToJson(name)),
+        ("GET" or "HEAD", [var name]) when BuiltInAnalyzers.Find(name) is { } present => Reply.Ok(present.ToJson(name)),
         ("GET" or "HEAD", [var name]) => await ShowAsync(request, AnalyzerName.Parse(name, request.Database)),
         ("POST", []) => await CreateAsync(request, BodyObject(body)),
         ("DELETE", [var name]) => await RemoveAsync(request, name),
         _ => throw NotHere(request),
     };
 
-    private static string NameOf(string language) => language.Length == 0 ? Analyzer.Identity : $"{Analyzer.TextType}_{language}";
-
-    private static Analyzer? BuiltIn(string name) => Array.Find(_languages, l => NameOf(l) == name) switch
-    {
-        null => null,
-        "" => new Analyzer(Analyzer.Identity, [], new JsonArray("frequency", "norm")),
-        var language => new Analyzer(
-            Analyzer.TextType,
-            new JsonObject
-            {
-                ["locale"] = language,
-                ["case"] = "lower",
-                ["stopwords"] = new JsonArray(),
-                ["accent"] = false,
-
-                // Chinese has no stems.
-                ["stemming"] = language != "zh",
-            },
-            new JsonArray("frequency", "position", "norm")),
-    };
-
     /// <summary>Own ones belong to the database; those of _system are seen everywhere.</summary>
     private async Task<Reply> ListAsync(ServerRequest request)
     {
-        var all = _languages.Select(static l => BuiltIn(NameOf(l))!.ToJson(NameOf(l))).ToList();
+        var all = BuiltInAnalyzers.Names.Select(static name => BuiltInAnalyzers.Find(name)!.ToJson(name)).ToList();
         foreach (var database in new[] { request.Database, Database.System }.Distinct().Where(d => request.Identity.Level(d) != User.None))
         {
             all.AddRange((await _store.AllAsync(database, request.Aborted)).Select(static a => a.Analyzer.ToJson(a.Name.ToString())));
@@ -81,7 +57,7 @@ internal sealed class AnalyzerRoute(ServerContext server) : DataRoute(server)
             : throw new DataError(400, 10, "invalid 'name'");
         var name = Changeable(request, given);
         var analyzer = Analyzer.FromRequest(body);
-        var present = BuiltIn(given) ?? await _store.FindAsync(name, request.Aborted);
+        var present = BuiltInAnalyzers.Find(given) ?? await _store.FindAsync(name, request.Aborted);
         if (present is null)
         {
             await _store.AddAsync(name, analyzer, request.Aborted);
@@ -91,13 +67,13 @@ internal sealed class AnalyzerRoute(ServerContext server) : DataRoute(server)
             throw new DataError(400, 10, $"Name collision detected while registering an arangosearch analyzer: '{name}'");
         }
 
-        return new Reply(present is null ? 201 : 200, analyzer.ToJson(BuiltIn(given) is null ? name.ToString() : given));
+        return new Reply(present is null ? 201 : 200, analyzer.ToJson(BuiltInAnalyzers.Find(given) is null ? name.ToString() : given));
     }
 
     private async Task<Reply> RemoveAsync(ServerRequest request, string given)
     {
         var name = Changeable(request, given);
-        if (BuiltIn(given) is not null)
+        if (BuiltInAnalyzers.Find(given) is not null)
         {
             throw new DataError(403, 11, "built-in analyzers cannot be removed");
         }
@@ -107,9 +83,17 @@ internal sealed class AnalyzerRoute(ServerContext server) : DataRoute(server)
             throw new DataError(404, 1202, $"failure to find analyzer while removing arangosearch analyzer '{name}'");
         }
 
+        if (!request.QueryFlag("force") && IsInUse(name))
+        {
+            throw new DataError(409, 1200, $"analyzer in-use while removing arangosearch analyzer '{name}'");
+        }
+
         await _store.RemoveAsync(name, request.Aborted);
         return Reply.Ok(new JsonObject { ["name"] = name.ToString() });
     }
+
+    private bool IsInUse(AnalyzerName name) => (name.Database == Database.System ? Server.Databases.Names : [name.Database])
+        .Any(database => new SearchCatalog(Server, database).Uses(name));
 
     /// <summary>Analyzers are changed in their own database, by those who may write there.</summary>
     private AnalyzerName Changeable(ServerRequest request, string given)

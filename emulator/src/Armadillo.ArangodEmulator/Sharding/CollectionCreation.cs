@@ -4,6 +4,7 @@ using Armadillo.ArangodEmulator.Cluster;
 using Armadillo.ArangodEmulator.CollectionGroups;
 using Armadillo.ArangodEmulator.Collections;
 using Armadillo.ArangodEmulator.Databases;
+using Armadillo.ArangodEmulator.Search;
 using Armadillo.ArangodEmulator.Server;
 using Armadillo.ArangodEmulator.Supervision;
 
@@ -17,6 +18,12 @@ internal sealed class CollectionCreation(ServerContext server, ClusterMember clu
 
     private static readonly string[] _whileBuilding = [Building, "coordinator", "coordinatorRebootId"];
     private static readonly TimeSpan _limit = TimeSpan.FromSeconds(60);
+
+    /// <summary>Whether a requested collection needs as many DB servers as its replication factor.</summary>
+    public bool EnforcesReplicationFactor { get; init; } = true;
+
+    /// <summary>Whether the creation waits until the followers are in sync; null leaves it to the server's option.</summary>
+    public bool? WaitsForFollowers { get; init; }
 
     /// <summary>One collection as a request asks for it.</summary>
     /// <returns>Its name.</returns>
@@ -36,13 +43,18 @@ internal sealed class CollectionCreation(ServerContext server, ClusterMember clu
         // The id is taken only when the request is known to be good.
         _ = CollectionPlan.FromRequest(body, "0", server.State.Id, like, defaults, server.Options);
         var plan = CollectionPlan.FromRequest(body, await cluster.Ids.NextAsync(cancellationToken), server.State.Id, like, defaults, server.Options);
-        await CreateAsync(database, [plan], cancellationToken);
+        await CreateAsync(database, [plan with { Lenient = plan.Lenient || !EnforcesReplicationFactor }], cancellationToken);
         return plan.Properties.Name;
     }
 
     /// <exception cref="DataError">A name is taken, there are too few servers, or the servers did not make the shards.</exception>
     public async Task CreateAsync(string database, IReadOnlyList<CollectionPlan> plans, CancellationToken cancellationToken)
     {
+        if (plans.Any(plan => PlannedViews.In(cluster.Cache.Now.Tree, database).Exists(view => view.Name == plan.Properties.Name)))
+        {
+            throw DataError.DuplicateName();
+        }
+
         if (GroupedCollections.AreIn(cluster.Cache.Now.Tree, database))
         {
             await new GroupedCollections(cluster, database).CreateAsync(plans, server.Stop.Stopping);
@@ -109,7 +121,7 @@ internal sealed class CollectionCreation(ServerContext server, ClusterMember clu
 
             // From then on a missing entry was removed by somebody.
             await cluster.Cache.SeenAsync(index, server.Stop.Stopping);
-            var waits = server.Options.Flag("cluster.create-waits-for-sync-replication");
+            var waits = WaitsForFollowers ?? server.Options.Flag("cluster.create-waits-for-sync-replication");
             var failure = await cluster.Cache.FindAsync(t => Outcome(t, database, entries, waits), _limit, server.Stop.Stopping);
             if (failure is not { Length: 0 })
             {

@@ -30,6 +30,11 @@ internal sealed record CollectionPlan(CollectionProperties Properties, IReadOnly
             throw DataError.NotEmulated("sharding strategies other than 'hash'");
         }
 
+        if (CollectionProperties.Flag(body, "isSmart", false))
+        {
+            throw DataError.NotEmulated("smart collections");
+        }
+
         var satellite = like?.IsSatellite ?? (body["replicationFactor"] is null ? defaults.Satellite : WantsSatellite(body));
         var plan = new CollectionPlan(
             properties, keys,
@@ -72,7 +77,7 @@ internal sealed record CollectionPlan(CollectionProperties Properties, IReadOnly
             ["name"] = Properties.Name,
             ["numberOfShards"] = Shards,
             ["replicationFactor"] = Satellite ? ShardingDefaults.Everywhere : ReplicationFactor,
-            ["schema"] = null,
+            ["schema"] = Properties.Schema?.ToJson(),
             ["shardKeys"] = new JsonArray([.. ShardKeys.Select(static k => (JsonNode)k)]),
             ["shardingStrategy"] = "hash",
             ["status"] = 3,

@@ -65,6 +65,26 @@ internal sealed class ShardClient(ClusterMember cluster, PlannedCollection colle
     public async Task<JsonObject> SelectivitiesAsync(PlannedShard shard, CancellationToken cancellationToken) =>
         (JsonObject)(await SendAsync(shard, HttpMethod.Get, ShardRoute.Path(shard.Name, "selectivity"), null, true, cancellationToken))!;
 
+    /// <summary>Waits until the leader applies the planned schema.</summary>
+    public async Task WaitForSchemaAsync(PlannedShard shard, CancellationToken cancellationToken)
+    {
+        var startedAt = cluster.Time.GetTimestamp();
+        while (cluster.Time.GetElapsedTime(startedAt) < cluster.ShardPatience)
+        {
+            var view = cluster.Cache.Now;
+            var applied = await SendAsync(shard, HttpMethod.Get, ShardRoute.Path(shard.Name, "schema"), null, true, cancellationToken);
+            var planned = cluster.Plan.Find(collection.Database, collection.Id)?.Properties["schema"]?.ToJson();
+            if (JsonNode.DeepEquals(applied.At("schema"), planned))
+            {
+                return;
+            }
+
+            await cluster.Cache.NewerAsync(view, _look, cancellationToken);
+        }
+
+        throw DataError.ClusterTimeout();
+    }
+
     public Task TruncateAsync(PlannedShard shard, CancellationToken cancellationToken) =>
         SendAsync(shard, HttpMethod.Put, ShardRoute.Path(shard.Name, "truncate"), null, false, cancellationToken);
 

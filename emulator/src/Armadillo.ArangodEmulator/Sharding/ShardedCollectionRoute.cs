@@ -6,6 +6,7 @@ using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Graphs;
 using Armadillo.ArangodEmulator.Http;
+using Armadillo.ArangodEmulator.Schemas;
 using Armadillo.ArangodEmulator.Server;
 using Armadillo.ArangodEmulator.Supervision;
 
@@ -25,7 +26,6 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
         var questions = request.IsGet || request.Suffixes is [_, "responsibleShard"];
         if (!questions)
         {
-            CheckRights(request, request.Database);
             CheckWritable();
         }
 
@@ -33,7 +33,7 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
         {
             ("GET" or "HEAD", []) => List(request),
             ("POST", []) => await CreateAsync(request, BodyObject(body)),
-            (_, [var name, ..]) => await AnswerAsync(request, await Cluster.Plan.GetAsync(request.Database, name, request.Aborted), body),
+            (_, [var name, ..]) => await AnswerAsync(request, await FindAsync(request, name), body),
             _ => throw NotHere(request),
         };
     }
@@ -60,15 +60,29 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
         _ => throw NotHere(request),
     };
 
+    private async Task<PlannedCollection> FindAsync(ServerRequest request, string name)
+    {
+        var collection = await Cluster.Plan.GetAsync(request.Database, name, request.Aborted);
+        CollectionRights.Check(request, collection.Name);
+        return collection;
+    }
+
     private Reply List(ServerRequest request)
     {
-        var shown = Cluster.Plan.In(request.Database).Where(c => !c.IsBuilding && !(c.IsSystem && request.QueryFlag("excludeSystem")));
+        var shown = Cluster.Plan.In(request.Database).Where(c => !c.IsBuilding && !(c.IsSystem && request.QueryFlag("excludeSystem")))
+            .Where(c => CollectionRights.CanRead(request, c.Name));
         return Reply.Ok(new JsonObject { ["result"] = new JsonArray([.. shown.Select(static c => (JsonNode)PlannedProperties.Summary(c))]) });
     }
 
     private async Task<Reply> CreateAsync(ServerRequest request, JsonObject body)
     {
-        var name = await new CollectionCreation(Server, Cluster).CreateAsync(request.Database, body, request.Aborted);
+        CheckRights(request, request.Database);
+        var creation = new CollectionCreation(Server, Cluster)
+        {
+            EnforcesReplicationFactor = request.OptionalFlag("enforceReplicationFactor") ?? true,
+            WaitsForFollowers = request.OptionalFlag("waitForSyncReplication"),
+        };
+        var name = await creation.CreateAsync(request.Database, body, request.Aborted);
         return Reply.Ok(PlannedProperties.Full(await Cluster.Plan.GetAsync(request.Database, name, request.Aborted)));
     }
 
@@ -86,6 +100,8 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
 
     private async Task<Reply> ChangeAsync(ServerRequest request, PlannedCollection collection, JsonObject body)
     {
+        var present = CollectionSchema.FromStored(collection.Properties["schema"]?.ToJson());
+        var schema = body.TryGetPropertyValue("schema", out var given) ? CollectionSchema.FromRequest(given) : present;
         var change = new Change().Increment("Plan/Version").WhenPresent(collection.Path);
         foreach (var (key, value) in body)
         {
@@ -100,6 +116,11 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
                 case "writeConcern" or "minReplicationFactor" when body.NumberAt(key) is > 0:
                     change.Set($"{collection.Path}/writeConcern", value).Set($"{collection.Path}/minReplicationFactor", value);
                     break;
+                case "schema":
+                    change.Set($"{collection.Path}/{key}", schema?.ToJson());
+                    break;
+                case "computedValues" when value is null or JsonArray { Count: 0 }:
+                    break;
                 default:
                     throw DataError.NotEmulated($"a change of the collection property '{key}' to this value");
             }
@@ -113,7 +134,7 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
 
         if (collection.GroupId is not null)
         {
-            await ChangeGroupAsync(collection, body, request.Aborted);
+            await ChangeGroupAsync(collection, body, schema, request.Aborted);
         }
         else
         {
@@ -121,10 +142,17 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
             await Cluster.Cache.SeenAsync(index, request.Aborted);
         }
 
+        if (!Equals(schema, present))
+        {
+            var shards = new ShardClient(Cluster, collection);
+            await Task.WhenAll(collection.Shards.Select(shard => shards.WaitForSchemaAsync(shard, request.Aborted)));
+        }
+
         return Located(request, PlannedProperties.Full(await Cluster.Plan.GetAsync(collection.Database, collection.Id, request.Aborted)));
     }
 
-    private Task ChangeGroupAsync(PlannedCollection collection, JsonObject body, CancellationToken cancellationToken) =>
+    private Task ChangeGroupAsync(
+        PlannedCollection collection, JsonObject body, CollectionSchema? schema, CancellationToken cancellationToken) =>
         new GroupedCollections(Cluster, collection.Database).ChangeAsync(
             collection,
             CollectionGroup.Changeables(
@@ -132,6 +160,7 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
                 body.NumberAt("writeConcern") ?? body.NumberAt("minReplicationFactor") ?? collection.WriteConcern,
                 CollectionProperties.Flag(body, "waitForSync", collection.WaitForSync)),
             CollectionProperties.Flag(body, "cacheEnabled", collection.Flag("cacheEnabled")),
+            schema?.ToJson(),
             cancellationToken);
 
     private async Task<Reply> CountAsync(ServerRequest request, PlannedCollection collection)

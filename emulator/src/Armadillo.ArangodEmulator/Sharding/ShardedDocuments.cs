@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Cluster;
+using Armadillo.ArangodEmulator.Collections;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Transactions;
@@ -16,6 +18,10 @@ internal sealed class ShardedDocuments(ClusterMember cluster, PlannedCollection 
     public bool WaitForSync => collection.WaitForSync;
 
     public bool IsEdge => collection.IsEdge;
+
+    public IReadOnlyList<string> ShardKeys => collection.Shards.Count > 1 ? collection.ShardKeys : [];
+
+    private string KeyType => collection.Properties["keyOptions"]?.ToJson().TextAt("type") ?? KeyGenerators.Traditional;
 
     private bool IsSpreadByKey => collection.ShardKeys is ["_key"];
 
@@ -97,12 +103,13 @@ internal sealed class ShardedDocuments(ClusterMember cluster, PlannedCollection 
     {
         if (command.Verb == DocumentVerb.Insert)
         {
-            return await NewAsync(item.Body as JsonObject ?? throw DataError.NoObject(), command.Options, cancellationToken);
+            var document = item.Body as JsonObject ?? throw DataError.InvalidDocumentType();
+            return await NewAsync(document, command.Options, cancellationToken);
         }
 
         var key = DocumentKeys.Of(item, collection.Name);
         var body = command.Verb is DocumentVerb.Replace or DocumentVerb.Update
-            ? (JsonObject)(item.Body as JsonObject ?? throw DataError.NoObject()).DeepClone()
+            ? (JsonObject)(item.Body as JsonObject ?? throw DataError.InvalidDocumentType()).DeepClone()
             : (item.Body as JsonObject)?["_rev"] is { } revision ? new JsonObject { ["_rev"] = revision.DeepClone() } : [];
         if (command.Verb is DocumentVerb.Read or DocumentVerb.Remove && item.Body is JsonObject selector)
         {
@@ -141,10 +148,11 @@ internal sealed class ShardedDocuments(ClusterMember cluster, PlannedCollection 
                 throw new DataError(400, 1222, "unexpected document key");
             }
         }
-        else if (collection.Properties["keyOptions"]?.ToJson().TextAt("type") != "autoincrement")
+        else if (collection.Shards.Count > 1 || KeyType == KeyGenerators.Traditional)
         {
             // The key decides about the shard, so it is made here; ids are unique in the whole cluster.
-            body["_key"] = await cluster.Ids.NextAsync(cancellationToken);
+            var id = long.Parse(await cluster.Ids.NextAsync(cancellationToken), CultureInfo.InvariantCulture);
+            body["_key"] = KeyGenerators.Create(KeyType, id);
         }
 
         return body;

@@ -126,6 +126,8 @@ internal sealed class ShardedTransaction(ClusterMember cluster, string id, Trans
     {
         public string CollectionName => documents.CollectionName;
 
+        public IReadOnlyList<string> ShardKeys => documents.ShardKeys;
+
         // The commit waits, not the operations.
         public bool WaitForSync => false;
 

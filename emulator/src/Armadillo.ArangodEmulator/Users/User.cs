@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Authentication;
 using Armadillo.ArangodEmulator.Collections;
+using Armadillo.ArangodEmulator.Documents;
 
 namespace Armadillo.ArangodEmulator.Users;
 
@@ -25,7 +26,7 @@ internal sealed record User(string Name, string PasswordHash, bool Active, JsonO
     {
         PasswordHash = body["passwd"] is JsonValue v && v.TryGetValue<string>(out var password) ? RootUser.Hash(password) : PasswordHash,
         Active = CollectionProperties.Flag(body, "active", Active),
-        Extra = body["extra"] is JsonObject extra ? (JsonObject)extra.DeepClone() : Extra,
+        Extra = body["extra"] is JsonObject extra ? Merged(extra) : Extra,
     };
 
     /// <summary>With a grant for a database or one collection of it; null takes it away.</summary>
@@ -71,4 +72,7 @@ internal sealed record User(string Name, string PasswordHash, bool Active, JsonO
         ["collections"] = Collections.DeepClone(),
         ["tokens"] = new JsonArray([.. Tokens.Select(static t => (JsonNode)t.ToFile())]),
     };
+
+    private JsonObject Merged(JsonObject extra) =>
+        Extra.Count == 0 ? (JsonObject)extra.DeepClone() : MergedAttributes.Merge(Extra, extra, keepNull: true);
 }

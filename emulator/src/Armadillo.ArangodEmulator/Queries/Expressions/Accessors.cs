@@ -24,6 +24,8 @@ internal sealed class BoundAttributeAccess(Expression target, BindParameter para
 
     public BindParameter Parameter { get; } = parameter;
 
+    public IReadOnlyList<string> Path => _path;
+
     public void Bind(Row row)
     {
         var value = Parameter.Evaluate(row);

@@ -10,14 +10,19 @@ internal abstract class Expression
     /// <summary>arangod's limit, which also bounds the recursion of an evaluation.</summary>
     private const int MaxDepth = 500;
 
+    private readonly List<Expression> _operands;
     private AqlValue? _constant;
 
     protected Expression(params IEnumerable<Expression?> operands)
     {
-        foreach (var operand in operands.OfType<Expression>())
+        _operands = [.. operands.OfType<Expression>()];
+        foreach (var operand in _operands)
         {
             Depth = Math.Max(Depth, operand.Depth + 1);
             IsConstant &= operand.IsConstant;
+            IsDeterministic &= operand.IsDeterministic;
+            HasSubquery |= operand.HasSubquery;
+            Writes |= operand.Writes;
             CanFail |= operand.CanFail;
         }
 
@@ -35,7 +40,33 @@ internal abstract class Expression
     /// <summary>Whether the evaluation can end the query with an error.</summary>
     public bool CanFail { get; protected init; }
 
+    /// <summary>Whether the same variables give the same value, without any other effect.</summary>
+    public bool IsDeterministic { get; protected init; } = true;
+
+    public bool HasSubquery { get; protected init; }
+
+    public bool Writes { get; protected init; }
+
+    /// <summary>The variables that it reads, including those that it declares itself.</summary>
+    public virtual IReadOnlyList<Variable> Variables => field ??= [.. _operands.SelectMany(static operand => operand.Variables).Distinct()];
+
     public AqlValue Evaluate(Row row) => IsConstant ? _constant ??= Compute(row) : Compute(row);
+
+    /// <summary>Evaluates it ahead of its place in the query, and leaves the warnings to the evaluation there.</summary>
+    public AqlValue Preview(Row row)
+    {
+        var warnings = row.Context.Warnings;
+        var wasMuted = warnings.IsMuted;
+        warnings.IsMuted |= !IsConstant;
+        try
+        {
+            return Evaluate(row);
+        }
+        finally
+        {
+            warnings.IsMuted = wasMuted;
+        }
+    }
 
     protected abstract AqlValue Compute(Row row);
 }

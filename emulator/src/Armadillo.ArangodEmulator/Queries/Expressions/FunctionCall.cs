@@ -20,6 +20,7 @@ internal sealed class FunctionCall : Expression
         _function = function;
         _position = position;
         IsConstant &= function.IsDeterministic;
+        IsDeterministic &= function.IsDeterministic;
         CanFail |= !FunctionTable.NeverFails(name);
     }
 

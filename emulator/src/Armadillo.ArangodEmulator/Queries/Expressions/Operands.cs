@@ -29,6 +29,8 @@ internal sealed class VariableReference : Expression
 
     public Variable Variable { get; }
 
+    public override IReadOnlyList<Variable> Variables => [Variable];
+
     protected override AqlValue Compute(Row row) => row[Variable];
 }
 

@@ -88,6 +88,8 @@ internal sealed class RangeOperation : BinaryOperation
 
 internal sealed class Comparison(string symbol, Expression left, Expression right) : BinaryOperation(symbol, left, right)
 {
+    private CachedOperand? _array;
+
     public static bool Holds(string symbol, AqlValue left, AqlValue right, ValueOrder order) => symbol switch
     {
         "==" => ValueEquality.Instance.Equals(left, right),
@@ -96,13 +98,26 @@ internal sealed class Comparison(string symbol, Expression left, Expression righ
         "<=" => order.Compare(left, right) <= 0,
         ">" => order.Compare(left, right) > 0,
         ">=" => order.Compare(left, right) >= 0,
-        "IN" => right.AsArray is { } array && array.Contains(left, ValueEquality.Instance),
-        _ => !Holds("IN", left, right, order),
+        "IN" => right.AsArray is { } array && array.Has(left),
+        _ => right.AsArray is { } array && !array.Has(left),
     };
 
-    protected override AqlValue Compute(Row row) => Symbol is "IN" or "NOT IN" && Right is RangeOperation range
-        ? range.Contains(Left.Evaluate(row), row) == (Symbol == "IN")
-        : Holds(Symbol, Left.Evaluate(row), Right.Evaluate(row), row.Context.Order);
+    protected override AqlValue Compute(Row row)
+    {
+        var value = Left.Evaluate(row);
+        if (Symbol is not ("IN" or "NOT IN"))
+        {
+            return Holds(Symbol, value, Right.Evaluate(row), row.Context.Order);
+        }
+
+        if (Right is RangeOperation range)
+        {
+            return range.Contains(value, row) == (Symbol == "IN");
+        }
+
+        _array ??= new CachedOperand(Right);
+        return Holds(Symbol, value, _array.Evaluate(row), row.Context.Order);
+    }
 }
 
 /// <summary><c>condition ? whenTrue : whenFalse</c>. Without the second operand, the condition takes its place.</summary>

@@ -58,7 +58,7 @@ internal static class ServerFunctions
     private static AqlValue CollectionCount(Call call)
     {
         var name = call[0].AsString ?? throw call.InvalidArgumentError();
-        var collection = call.Context.Data.TryOpen(name) ?? throw QueryError.NoCollection(name);
+        var collection = call.Context.Data.TryOpen(name) ?? throw call.Context.Data.Missing(name);
         return collection.Scan().Count;
     }
 

@@ -105,7 +105,9 @@ internal static class StringFunctions
 
     private static AqlValue Contains(Call call)
     {
-        var index = call[0].ToText().IndexOf(call[1].ToText(), StringComparison.Ordinal);
+        // As in the source, an empty text is never found.
+        var search = call[1].ToText();
+        var index = search.Length == 0 ? -1 : call[0].ToText().IndexOf(search, StringComparison.Ordinal);
         return call[2].IsTrue ? index : (AqlValue)(index >= 0);
     }
 

@@ -55,12 +55,25 @@ internal sealed class ChangeOperation(DocumentVerb verb, Expression selector, Ex
         }
 
         // Unlike the document API, AQL does not accept an ID in place of a key.
-        if (key.Contains('/', StringComparison.Ordinal))
+        if (key.Contains('/', StringComparison.Ordinal) || HasWrongShardKey(selected, key))
         {
             Fail(new QueryError(1202, "document not found") { Status = 404 }, row.Context);
             return null;
         }
 
         return Collection.Guard(Verb, key, document, RequiredRevision(selected));
+    }
+
+    /// <summary>arangod looks only in the shard that the selector's shard keys name, where the document is only by chance.</summary>
+    private bool HasWrongShardKey(AqlValue selected, string key)
+    {
+        var names = Collection.Source.ShardKeys;
+        var onlySelects = content is not null || Verb == DocumentVerb.Remove;
+        if (!onlySelects || names is ["_key"] || !names.All(name => selected.AsObject?.TryGet(name, out _) == true))
+        {
+            return false;
+        }
+
+        return names.Any(name => !ValueEquality.Instance.Equals(selected[name], Collection.Find(key)[name]));
     }
 }

@@ -32,9 +32,8 @@ internal sealed class InsertOperation(Expression document, WriteTarget target) :
 
     protected override List<(AqlValue[] Row, AqlValue Answer)> Write(IEnumerable<Row> input, Row row)
     {
-        var rows = new List<(AqlValue[] Values, bool IsSkipped)>();
+        var rows = new List<AqlValue[]>();
         var items = new List<DocumentItem>();
-        var keys = new HashSet<string>(StringComparer.Ordinal);
         foreach (var _ in input)
         {
             var value = document.Evaluate(row);
@@ -43,20 +42,12 @@ internal sealed class InsertOperation(Expression document, WriteTarget target) :
                 continue;
             }
 
-            // The store answers an ignored insert with the document that is there, but NEW has to be null.
-            var isSkipped = _overwriteMode == "ignore" && New is { IsUsed: true } && value["_key"].AsString is { } key
-                && (!keys.Add(key) || !Collection.Find(key).IsNull);
-            rows.Add((row.Save(), isSkipped));
+            rows.Add(row.Save());
             items.Add(new DocumentItem(null, content));
         }
 
         var options = CreateOptions() with { OverwriteMode = _overwriteMode, IgnoreRevs = IsOn("ignoreRevs") };
         var answers = items.Count == 0 ? [] : Apply(DocumentVerb.Insert, options, items, row.Context);
-        return
-        [
-            .. rows.Zip(answers)
-                .Where(static pair => !pair.Second.IsNull)
-                .Select(static pair => (pair.First.Values, pair.First.IsSkipped ? AqlValue.Null : pair.Second)),
-        ];
+        return [.. rows.Zip(answers).Where(static pair => !pair.Second.IsNull)];
     }
 }

@@ -50,10 +50,6 @@ internal abstract class Modification(WriteTarget target) : Operation
     {
         _collection = row.Context.Data.Declare(target.Collection.GetName(row.Context), writes: true);
         Settings = Options.Read(row, _knownOptions);
-        if (!Settings["versionAttribute"].IsNull)
-        {
-            throw Options.Refusal("versionAttribute");
-        }
     }
 
     public sealed override IEnumerable<Row> Run(IEnumerable<Row> input, Row row)
@@ -84,6 +80,8 @@ internal abstract class Modification(WriteTarget target) : Operation
         WaitForSync = WaitsForSync,
         KeepNull = IsOn("keepNull"),
         MergeObjects = IsOn("mergeObjects"),
+        VersionAttribute = Settings["versionAttribute"].AsString,
+        SkipsValidation = Settings["skipDocumentValidation"].IsTrue,
         ReturnOld = Old is { IsUsed: true },
         ReturnNew = New is { IsUsed: true },
 
@@ -116,6 +114,7 @@ internal abstract class Modification(WriteTarget target) : Operation
     {
         var answers = new List<AqlValue>(items.Count);
         var command = new DocumentCommand(verb, options, items) { StopsAtFailure = !IgnoresErrors };
+        context.Attempted += items.Count;
         foreach (var outcome in context.Data.Write(Collection, command))
         {
             if (outcome.Error is { } error)

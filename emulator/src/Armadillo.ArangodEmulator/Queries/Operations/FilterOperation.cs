@@ -9,6 +9,8 @@ internal sealed class FilterOperation(Expression condition) : Operation
 
     public override IEnumerable<Expression?> Expressions => [Condition];
 
+    public override IEnumerable<Variable?> Outputs => [];
+
     public override IEnumerable<Row> Run(IEnumerable<Row> input, Row row)
     {
         foreach (var _ in input)

@@ -11,6 +11,8 @@ internal sealed class LetOperation(Variable variable, Expression value) : Operat
 
     public override IEnumerable<Expression?> Expressions => [Value];
 
+    public override IEnumerable<Variable?> Outputs => [Variable];
+
     /// <summary>Sets a constant in advance, because a LIMIT or an option may use it.</summary>
     public override void Prepare(Row row)
     {

@@ -9,6 +9,9 @@ internal abstract class Operation
     /// <summary>The expressions that it evaluates for its rows.</summary>
     public abstract IEnumerable<Expression?> Expressions { get; }
 
+    /// <summary>The variables that it sets. Null if a later filter must not run before it, as for LIMIT, COLLECT and writes.</summary>
+    public virtual IEnumerable<Variable?>? Outputs => null;
+
     /// <summary>Evaluates and checks what must be known before the query runs.</summary>
     public virtual void Prepare(Row row)
     {

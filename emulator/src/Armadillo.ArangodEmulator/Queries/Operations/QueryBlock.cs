@@ -1,4 +1,5 @@
 using Armadillo.ArangodEmulator.Queries.Expressions;
+using Armadillo.ArangodEmulator.Queries.Modifications;
 using Armadillo.ArangodEmulator.Queries.Runtime;
 using Armadillo.ArangodEmulator.Queries.Values;
 
@@ -7,12 +8,15 @@ namespace Armadillo.ArangodEmulator.Queries.Operations;
 /// <summary>A query or a subquery: its operations, and what it returns for each row.</summary>
 internal sealed record QueryBlock(IReadOnlyList<Operation> Operations, Expression? Result, bool IsDistinct)
 {
+    private List<Operation>? _arranged;
+
     public IEnumerable<Expression?> Expressions => Operations.SelectMany(static operation => operation.Expressions).Append(Result);
 
     public List<AqlValue> Run(Row row)
     {
         IEnumerable<Row> rows = [row];
-        foreach (var operation in Operations)
+        _arranged ??= Arrangement.Of(Operations, row.Context.Rules);
+        foreach (var operation in _arranged)
         {
             rows = operation.Run(rows, row);
         }
@@ -42,6 +46,9 @@ internal sealed class Subquery : Expression
         _block = block;
         IsConstant = false;
         CanFail = true;
+        HasSubquery = true;
+        Writes |= block.Operations.Any(static operation => operation is Modification);
+        IsDeterministic &= !Writes;
     }
 
     protected override AqlValue Compute(Row row)

@@ -17,6 +17,8 @@ internal sealed class SortOperation(IReadOnlyList<SortKey> keys) : Operation
 
     public override IEnumerable<Expression?> Expressions => Keys.Select(static key => key.Value);
 
+    public override IEnumerable<Variable?> Outputs => [];
+
     public override void Prepare(Row row) => _isAscending = [.. Keys.Select(key => IsAscending(key.Direction.Evaluate(row)))];
 
     public override IEnumerable<Row> Run(IEnumerable<Row> input, Row row)

@@ -17,8 +17,7 @@ internal enum AccessKind
 /// <summary>A collection in a query.</summary>
 /// <param name="Collection">The reference.</param>
 /// <param name="Kind">What the query does with it there.</param>
-/// <param name="Level">The number of subqueries around it.</param>
-internal sealed record CollectionUse(CollectionReference Collection, AccessKind Kind, int Level);
+internal sealed record CollectionUse(CollectionReference Collection, AccessKind Kind);
 
 /// <summary>A query, and what the parser has noted for the checks that need bind parameters and collections.</summary>
 internal sealed class ParsedQuery

@@ -46,7 +46,7 @@ internal sealed class ParserState(string text)
             Query.Parameters.Add(token.Text);
         }
 
-        Query.Collections.Add(new CollectionUse(collection, kind, Scopes.Level));
+        Query.Collections.Add(new CollectionUse(collection, kind));
         return collection;
     }
 

@@ -1,17 +1,21 @@
 using System.Text.Json.Nodes;
-using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Queries.Values;
+using Armadillo.ArangodEmulator.Users;
 
 namespace Armadillo.ArangodEmulator.Queries.Runtime;
 
 /// <summary>A collection as one query sees it: what the query has read once stays the same, also after its own writes.</summary>
 internal sealed class QueryCollection(IDocuments documents, StoreLock store, CancellationToken cancellationToken)
 {
+    /// <summary>From here on, one scan is taken to be cheaper than further requests for single documents.</summary>
+    private const int MaxLookups = 200;
+
     private readonly Dictionary<string, AqlValue> _lookedUp = new(StringComparer.Ordinal);
     private readonly HashSet<string> _changedKeys = new(StringComparer.Ordinal);
     private List<AqlValue>? _snapshot;
     private Dictionary<string, AqlValue>? _snapshotByKey;
+    private int _lookups;
 
     public string Name { get; } = documents.CollectionName;
 
@@ -25,26 +29,18 @@ internal sealed class QueryCollection(IDocuments documents, StoreLock store, Can
     public IReadOnlyList<AqlValue> Scan() =>
         _snapshot ??= [.. store.Wait(Source.AllAsync(cancellationToken)).Select(JsonValues.FromJson)];
 
+    /// <summary>Returns the documents that exist, in the order of the keys.</summary>
+    public List<AqlValue> FindAll(IReadOnlyCollection<string> keys)
+    {
+        Load(keys);
+        return [.. keys.Select(Find).Where(static document => !document.IsNull)];
+    }
+
     /// <summary>Returns a document, or null.</summary>
     public AqlValue Find(string key)
     {
-        if (_lookedUp.TryGetValue(key, out var known))
-        {
-            return known;
-        }
-
-        if (_snapshot is not null)
-        {
-            return FindInSnapshot(key);
-        }
-
-        if (!DocumentKeys.IsKey(key))
-        {
-            return AqlValue.Null;
-        }
-
-        var outcome = Apply(new DocumentCommand(DocumentVerb.Read, new DocumentOptions(), [new DocumentItem(key, null)]))[0];
-        return _lookedUp[key] = outcome.Error is DataError { Number: 1202 } ? AqlValue.Null : JsonValues.FromJson(outcome.Get());
+        Load([key]);
+        return _lookedUp.TryGetValue(key, out var known) || _snapshot is null ? known : FindInSnapshot(key);
     }
 
     /// <summary>Returns a document, or null. For many documents, one scan is faster than a request for each.</summary>
@@ -92,4 +88,25 @@ internal sealed class QueryCollection(IDocuments documents, StoreLock store, Can
     }
 
     public IReadOnlyList<DocumentOutcome> Apply(DocumentCommand command) => store.Wait(Source.ApplyAsync(command, cancellationToken));
+
+    private void Load(IEnumerable<string> keys)
+    {
+        if (_snapshot is not null
+            || keys.Where(key => !_lookedUp.ContainsKey(key) && DocumentKeys.IsKey(key)).ToList() is not [_, ..] missing)
+        {
+            return;
+        }
+
+        if (++_lookups > MaxLookups || Source is UserDocuments)
+        {
+            Scan();
+            return;
+        }
+
+        var items = missing.ConvertAll(static key => new DocumentItem(key, null));
+        foreach (var (key, outcome) in missing.Zip(Apply(new DocumentCommand(DocumentVerb.Read, new DocumentOptions(), items))))
+        {
+            _lookedUp[key] = outcome.Error is { Number: 1202 } ? AqlValue.Null : JsonValues.FromJson(outcome.Get());
+        }
+    }
 }

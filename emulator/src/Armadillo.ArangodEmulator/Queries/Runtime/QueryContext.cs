@@ -32,9 +32,17 @@ internal sealed class QueryContext
 
     public required CancellationToken Cancellation { get; init; }
 
-    public int Scanned { get; set; }
+    public required OptimizerRules Rules { get; init; }
 
-    public int Filtered { get; set; }
+    public long Scanned { get; set; }
+
+    /// <summary>Documents that loops have found by their keys.</summary>
+    public int LookedUp { get; set; }
+
+    /// <summary>Writes that were sent to the store, whatever became of them.</summary>
+    public int Attempted { get; set; }
+
+    public long Filtered { get; set; }
 
     public int Written { get; set; }
 

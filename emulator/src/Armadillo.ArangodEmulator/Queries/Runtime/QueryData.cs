@@ -19,6 +19,8 @@ internal sealed class QueryData(Func<string, bool, Task<IDocuments>> open, Store
 
     public required Lazy<IReadOnlyList<Graph>> Graphs { get; init; }
 
+    public required Func<string, bool> IsView { get; init; }
+
     /// <summary>Whether a traversal may reach only declared collections, as on a coordinator.</summary>
     public required bool RequiresWith { get; init; }
 
@@ -38,7 +40,7 @@ internal sealed class QueryData(Func<string, bool, Task<IDocuments>> open, Store
     /// <summary>Opens a collection that the query names.</summary>
     public QueryCollection Declare(string name, bool writes = false)
     {
-        var collection = TryOpen(name, writes) ?? throw QueryError.NoCollection(name);
+        var collection = TryOpen(name, writes) ?? throw Missing(name);
         _declared.Add(collection.Name);
         return collection;
     }
@@ -50,6 +52,10 @@ internal sealed class QueryData(Func<string, bool, Task<IDocuments>> open, Store
         _scannedByQuery.Add(collection);
         return collection;
     }
+
+    /// <summary>Returns the error for a name that is not that of a collection.</summary>
+    public QueryError Missing(string name) =>
+        IsView(name) ? QueryError.Refusal($"access to the view '{name}'") : QueryError.NoCollection(name);
 
     public bool IsDeclared(string name) => _declared.Contains(name);
 

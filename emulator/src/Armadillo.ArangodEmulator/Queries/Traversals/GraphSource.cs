@@ -72,6 +72,15 @@ internal sealed class GraphSource(
         return null;
     }
 
+    /// <summary>arangod rejects a constant null, number or boolean when it plans the query, and only warns of a computed one.</summary>
+    public static void CheckConstantVertex(Expression vertex, Row row)
+    {
+        if (vertex.IsConstant && vertex.Evaluate(row).Type is AqlType.Null or AqlType.Bool or AqlType.Number)
+        {
+            throw new QueryError(1501, "invalid start vertex. Must either be an _id string or an object with _id.");
+        }
+    }
+
     public void Prepare(Row row)
     {
         var data = row.Context.Data;
@@ -80,6 +89,11 @@ internal sealed class GraphSource(
             var name = graphName.Evaluate(row).AsString ?? throw new QueryError(1501, "invalid graph name");
             NamedGraph = data.Graphs.Value.FirstOrDefault(graph => graph.Name == name)
                 ?? throw new QueryError(1924, $"graph '{name}' not found") { Status = 404 };
+            if (NamedGraph.Edges.IsEmpty)
+            {
+                throw new QueryError(1940, "empty graph");
+            }
+
             foreach (var edges in NamedGraph.EdgeCollections)
             {
                 AddEdges(data.DeclareScan(edges), defaultDirection);

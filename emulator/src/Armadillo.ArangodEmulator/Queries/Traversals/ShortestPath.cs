@@ -15,9 +15,13 @@ internal sealed class ShortestPath(Expression start, Expression target, GraphSou
 
     public override IEnumerable<Expression?> Expressions => [start, target];
 
+    public override IEnumerable<Variable?> Outputs => [Vertex, Edge];
+
     public override void Prepare(Row row)
     {
         graph.Prepare(row);
+        GraphSource.CheckConstantVertex(start, row);
+        GraphSource.CheckConstantVertex(target, row);
         var weights = EdgeWeights.Read(options.Read(row, "weightAttribute", "defaultWeight", "useCache", "indexHint"));
         _weights = weights.Attribute is null ? EdgeWeights.One : weights;
     }

@@ -33,6 +33,8 @@ internal sealed class Traversal(Expression? depth, Expression start, GraphSource
 
     public override IEnumerable<Expression?> Expressions => [start, Prune];
 
+    public override IEnumerable<Variable?> Outputs => [Vertex, Edge, Path, PruneResult];
+
     /// <summary>
     /// Takes from a FILTER that directly follows what must hold for all edges or vertices of a path. arangod checks that during the
     /// traversal, which matters with globally unique vertices: a path that fails must not use up its vertex.
@@ -67,6 +69,7 @@ internal sealed class Traversal(Expression? depth, Expression start, GraphSource
         }
 
         graph.Prepare(row);
+        GraphSource.CheckConstantVertex(start, row);
         _options = TraversalOptions.Read(Options, graph, row);
         if (_options.EdgeCollections.Count > 0)
         {

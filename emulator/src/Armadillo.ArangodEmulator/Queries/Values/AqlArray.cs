@@ -6,8 +6,11 @@ namespace Armadillo.ArangodEmulator.Queries.Values;
 internal sealed class AqlArray : Compound, IReadOnlyList<AqlValue>
 {
     private const int MaxRangeLength = 10_000_000;
+    private const int LinearSearchLimit = 8;
 
     private readonly List<AqlValue> _items = [];
+    private HashSet<AqlValue>? _set;
+    private int _searches;
 
     public AqlArray(IEnumerable<AqlValue> items)
     {
@@ -46,6 +49,17 @@ internal sealed class AqlArray : Compound, IReadOnlyList<AqlValue>
         {
             throw new QueryError(1504, $"cannot materialize range with more than {MaxRangeLength} entries");
         }
+    }
+
+    /// <summary>Returns whether an element equals the value. A long array that is searched often gets a hash set.</summary>
+    public bool Has(AqlValue value)
+    {
+        if (_set is null && Count > LinearSearchLimit && ++_searches > LinearSearchLimit)
+        {
+            _set = new HashSet<AqlValue>(_items, ValueEquality.Instance);
+        }
+
+        return _set?.Contains(value) ?? _items.Contains(value, ValueEquality.Instance);
     }
 
     /// <summary>Returns an element, counting from the end for a negative position, or null beyond the bounds.</summary>

@@ -6,7 +6,7 @@ using Armadillo.Testing.ArangoDb;
 
 namespace Armadillo.Benchmarks;
 
-/// <summary>How the time of a grouping and of a traversal on the emulated single server grows with the data.</summary>
+/// <summary>How the time of groupings, traversals and joins on the emulated single server grows with the data.</summary>
 internal static class AqlScaling
 {
     private const int Small = 10_000;
@@ -27,6 +27,12 @@ internal static class AqlScaling
             """);
         await CompareAsync(server, "traversal", static size => $"""
             FOR v IN 0..20 OUTBOUND 'nodes{size}/1' edges{size} COLLECT WITH COUNT INTO n RETURN n
+            """);
+        await CompareAsync(server, "join", static size => $"""
+            FOR a IN nodes{size} FOR b IN nodes{size} FILTER b._key == TO_STRING(a.team + 1) COLLECT WITH COUNT INTO n RETURN n
+            """);
+        await CompareAsync(server, "IN", static size => $"""
+            LET teams = RANGE(0, {size}) FOR d IN nodes{size} FILTER d.team IN teams COLLECT WITH COUNT INTO n RETURN n
             """);
     }
 

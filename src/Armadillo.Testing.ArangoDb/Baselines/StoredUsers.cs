@@ -34,8 +34,14 @@ internal sealed class StoredUsers(DatabaseClient system)
             if (!JsonNode.DeepEquals(user.Settings, stored.Settings))
             {
                 pass.ChangedObjects.Enqueue($"user {name}");
-                await system.SendAsync(HttpMethod.Patch, DatabaseClient.GetPath("user", name), stored.Settings, cancellationToken)
-                    .ConfigureAwait(false);
+                var path = DatabaseClient.GetPath("user", name);
+                var patched = await system.SendAsync(HttpMethod.Patch, path, stored.Settings, cancellationToken).ConfigureAwait(false);
+
+                // PATCH merges, and PUT would clear the password.
+                if (!JsonNode.DeepEquals(patched["extra"] ?? new JsonObject(), stored.Settings["extra"]))
+                {
+                    throw new IrreversibleChangeException($"the test added an attribute to the extra data of user {name}");
+                }
             }
 
             await RestoreGrantsAsync(name, user.Grants, pass, cancellationToken).ConfigureAwait(false);

@@ -29,7 +29,7 @@ internal sealed class FilePlanRun(FilePlan plan, MigrationTarget target)
         foreach (var view in plan.Views)
         {
             target.MayHaveSearchIndexes = true;
-            await target.CreateAsync("view", view, cancellationToken).ConfigureAwait(false);
+            await target.CreateUnlessUnemulatedAsync("view", view, cancellationToken).ConfigureAwait(false);
         }
     }
 

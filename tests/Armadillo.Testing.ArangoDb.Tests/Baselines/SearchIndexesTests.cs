@@ -4,7 +4,7 @@ using Armadillo.Testing.ArangoDb.Search;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Baselines;
 
-/// <summary>The emulator has no views and no inverted indexes, so these tests check the requests that a real server would get.</summary>
+/// <summary>The emulator cannot search, so these tests check the requests that a real server would get.</summary>
 public sealed class SearchIndexesTests
 {
     [Fact]

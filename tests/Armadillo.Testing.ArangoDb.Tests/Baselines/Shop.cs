@@ -53,9 +53,16 @@ internal static class Shop
         })
         { IsFast = true },
         Fast("use an autoincrement key", "POST /_db/shop/_api/document/numbered {}"),
-        .. WithViews(Fast(
+        Fast(
             "create a view",
-            """POST /_db/shop/_api/view {"name":"new","type":"arangosearch","links":{"products":{"includeAllFields":true}}}""")),
+            """POST /_db/shop/_api/view {"name":"search","type":"arangosearch","links":{"products":{"includeAllFields":true}}}"""),
+        Fast("create an inverted index", """POST /_db/shop/_api/index?collection=locks {"type":"inverted","fields":["a"]}"""),
+        Fast("drop an inverted index", "DELETE /_db/shop/_api/index/events/words"),
+        Fast("remove a document that predates its schema", "PUT /_db/shop/_api/collection/events/truncate"),
+        Fast("remove a schema", """PUT /_db/shop/_api/collection/events/properties {"schema":null}"""),
+        Fast("add a schema", """PUT /_db/shop/_api/collection/locks/properties {"schema":{"rule":{"required":["a"]}}}"""),
+        Fast("use a padded key", """POST /_db/shop/_api/document/events {"at":1}"""),
+        Fast("drop a collection with generated UUIDs", "DELETE /_db/shop/_api/collection/tokens"),
     ];
 
     public static IReadOnlyList<StateChange<ArangoTopology>> SlowChanges { get; } =
@@ -64,9 +71,10 @@ internal static class Shop
         Change("remove a user", "DELETE /_api/user/clerk"),
         Change("drop a database", "DELETE /_api/database/shop"),
         Change("remove a graph", "DELETE /_db/shop/_api/gharial/taste"),
-        .. WithViews(
-            Change("change a view", """PATCH /_db/shop/_api/view/catalog/properties {"cleanupIntervalStep":7}"""),
-            Change("drop a view", "DELETE /_db/shop/_api/view/catalog")),
+        Change("change a view", """PATCH /_db/shop/_api/view/catalog/properties {"cleanupIntervalStep":7}"""),
+        Change("drop a view", "DELETE /_db/shop/_api/view/catalog"),
+        Change("drop an analyzer", "DELETE /_db/shop/_api/analyzer/unused"),
+        Change("add extra data to a user", """PATCH /_api/user/clerk {"extra":{"desk":1}}"""),
     ];
 
     public static async Task SeedAsync(ArangoTopology arango)
@@ -87,7 +95,15 @@ internal static class Shop
             """POST /_api/user {"user":"clerk","passwd":"secret","extra":{"shift":"early"}}""",
             """PUT /_api/user/clerk/database/shop {"grant":"rw"}""",
             """PUT /_api/user/clerk/database/shop/products {"grant":"ro"}""",
-            .. WithViews("""POST /_db/shop/_api/view {"name":"catalog","type":"arangosearch"}"""),
+            """POST /_db/shop/_api/analyzer {"name":"words","type":"segmentation","properties":{}}""",
+            """POST /_db/shop/_api/analyzer {"name":"unused","type":"identity"}""",
+            """POST /_db/shop/_api/view {"name":"catalog","type":"arangosearch","links":{"orders":{"analyzers":["words"]}}}""",
+            """POST /_db/shop/_api/collection {"name":"tokens","keyOptions":{"type":"uuid","allowUserKeys":false}}""",
+            """POST /_db/shop/_api/collection {"name":"events","keyOptions":{"type":"padded","allowUserKeys":false}}""",
+            """POST /_db/shop/_api/index?collection=events {"type":"inverted","name":"words","fields":["text"],"analyzer":"words"}""",
+            "POST /_db/shop/_api/document/tokens {}",
+            "POST /_db/shop/_api/document/events {}",
+            """PUT /_db/shop/_api/collection/events/properties {"schema":{"rule":{"required":["at"]}}}""",
         ];
         foreach (var request in requests)
         {
@@ -104,9 +120,6 @@ internal static class Shop
         Assert.True(response.IsSuccess, $"{request}: {response}");
         return response.Json!;
     }
-
-    /// <summary>The emulator has no views, so only scripts/test-arangod.sh checks their reset.</summary>
-    private static T[] WithViews<T>(params T[] items) => Lab.TestedArangod.IsEmulator ? [] : items;
 
     private static StateChange<ArangoTopology> Fast(string name, params string[] requests) => Change(name, requests) with { IsFast = true };
 

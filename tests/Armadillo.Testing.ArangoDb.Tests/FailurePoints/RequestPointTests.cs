@@ -238,6 +238,7 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
         request.Headers.Add("x-arango-trx-id", transaction is null ? [] : [transaction]);
         using var response = await Database.HttpClient.SendAsync(request);
         var counts = response.Headers.TryGetValues("x-arango-error-codes", out var values) ? values.Single() : "";
+        counts = string.Concat(counts.Where(static character => character is not ('{' or '}' or '"')));
         return new Reply(response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync()), counts);
     }
 

@@ -204,21 +204,29 @@ public sealed class FolderTests(MigrationServer server) : IClassFixture<Migratio
     }
 
     [Fact]
-    public async Task A_view_finds_the_documents_at_once_or_is_named_as_missing_from_the_emulator()
+    public async Task Search_definitions_and_a_schema_are_loaded_and_a_real_view_finds_the_documents_at_once()
     {
         using var folder = new DataFolder
         {
             ["books.json"] = """{"title":"Emma"}""",
+            ["books.structure.json"] = """
+                {
+                  "keyOptions": {"type":"padded"},
+                  "schema": {"rule":{"required":["title"]}},
+                  "indexes": [{"type":"inverted","fields":["title"],"analyzer":"words"},{"fields":["tags[*]"],"unique":true}]
+                }
+                """,
+            ["words.analyzer.json"] = """{"type":"segmentation","properties":{}}""",
             ["catalog.view.json"] = """{"type":"arangosearch","links":{"books":{"includeAllFields":true}}}""",
         };
 
         var migrated = await server.MigrateAsync(folder.Migration);
 
-        if (Lab.TestedArangod.IsEmulator)
-        {
-            Assert.Matches("catalog.view.json.* the emulator does not support it", Assert.Single(migrated.Warnings));
-        }
-        else
+        Assert.Empty(migrated.Warnings);
+        Assert.Equal("[16]", await migrated.QueryAsync("WITH catalog FOR b IN books RETURN LENGTH(b._key)"));
+        var refusal = await Assert.ThrowsAsync<ArangoRequestException>(() => migrated.QueryAsync("INSERT {} INTO books"));
+        Assert.Equal(1620, refusal.Response?.ErrorNumber);
+        if (!Lab.TestedArangod.IsEmulator)
         {
             Assert.Equal("""["Emma"]""", await migrated.QueryAsync("FOR b IN catalog SEARCH b.title == 'Emma' RETURN b.title"));
         }

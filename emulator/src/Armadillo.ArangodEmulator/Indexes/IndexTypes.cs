@@ -56,7 +56,7 @@ internal static class IndexTypes
             }),
             Ttl when body["fields"] is JsonArray { Count: 1 } one && Text(one[0])?.Contains('.', StringComparison.Ordinal) == true =>
                 throw BadParameter("cannot index a sub-attribute in this type of index"),
-            Ttl => Sparse(body, type, 1, new JsonObject { ["estimates"] = Flag(body, "estimates", true), ["expireAfter"] = ExpireAfter(body) }),
+            Ttl => Sparse(body, type, 1, new JsonObject { ["estimates"] = false, ["expireAfter"] = ExpireAfter(body) }),
             Fulltext => Sparse(body, type, 1, new JsonObject { ["minLength"] = body["minLength"]?.DeepClone() ?? 2 }),
             "vector" or "zkd" or "geo1" or "geo2" => throw DataError.NotEmulated($"indexes of type '{type}'"),
             _ => throw BadParameter($"invalid index type '{type}'"),

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Queries.Values;
 
@@ -16,7 +17,7 @@ internal sealed record QueryRequest(string Text, JsonObject Body, string Databas
 
     public required bool IsInStreamTransaction { get; init; }
 
-    public AqlValue Settings { get; } = JsonValues.FromJson(Body);
+    public AqlValue Settings { get; } = JsonValues.FromJson(Numbers.CanonicalCopy(Body));
 
     public AqlValue Options => Settings["options"];
 

@@ -51,6 +51,7 @@ internal sealed class QueryRoute(ServerContext server) : DataRoute(server)
                 ["collections"] = AqlValue.Array(collections.Distinct()).ToJson(),
                 ["bindVars"] = AqlValue.Array(query.Parameters.Distinct()).ToJson(),
                 ["ast"] = QueryTree.Of(query),
+                ["warnings"] = new JsonArray(),
             });
         }
         catch (QueryError e)

@@ -74,7 +74,7 @@ internal sealed class QueryTree
     private JsonObject Node(Expression expression) => expression switch
     {
         Literal literal => Value(literal.Value),
-        VariableReference reference => Numbered("reference", reference.Variable),
+        VariableReference reference => Reference(reference.Variable),
         CollectionReference collection => Named(collection.IsParameter ? "parameter" : "collection", collection.Text),
         BindParameter parameter => Named("parameter", parameter.Name),
         AttributeAccess access => Named("attribute access", access.Name, Node(access.Target)),
@@ -84,6 +84,13 @@ internal sealed class QueryTree
         FunctionCall call => Named("function call", call.Name, Node("array", [.. call.Arguments.Select(Node)])),
         _ => throw Refusal(),
     };
+
+    private JsonObject Reference(Variable variable)
+    {
+        var node = Numbered("reference", variable);
+        node["subqueryReference"] = false;
+        return node;
+    }
 
     private JsonObject Numbered(string type, Variable variable)
     {

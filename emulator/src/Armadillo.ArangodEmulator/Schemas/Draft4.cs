@@ -1,11 +1,14 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Cluster;
 
 namespace Armadillo.ArangodEmulator.Schemas;
 
 /// <summary>Translates arangod's draft 4 of JSON Schema into draft 6, the oldest that JsonSchema.Net has.</summary>
 internal static class Draft4
 {
+    private const string CodePoint = @"(?>[\s\S][\uDC00-\uDFFF]?)";
+
     /// <summary>Leaves out the keywords and formats of later drafts, which arangod ignores.</summary>
     public static JsonObject ToDraft6(JsonNode? node)
     {
@@ -43,7 +46,25 @@ internal static class Draft4
             }
         }
 
+        // The package counts graphemes, so that a Windows line break would be one character.
+        if (result.NumberAt("minLength") is >= 0 and < int.MaxValue and var min)
+        {
+            ReplaceByPattern(result, "minLength", $"^{CodePoint}{{{min}}}");
+        }
+
+        if (result.NumberAt("maxLength") is >= 0 and < int.MaxValue - 1 and var max)
+        {
+            ReplaceByPattern(result, "maxLength", $"^(?!{CodePoint}{{{max + 1}}})");
+        }
+
         return result;
+    }
+
+    private static void ReplaceByPattern(JsonObject rule, string keyword, string pattern)
+    {
+        rule.Remove(keyword);
+        rule["allOf"] ??= new JsonArray();
+        (rule["allOf"] as JsonArray)?.Add((JsonNode)new JsonObject { ["pattern"] = pattern });
     }
 
     private static bool IsBoolean(JsonNode? node) => node?.GetValueKind() is JsonValueKind.True or JsonValueKind.False;

@@ -14,10 +14,12 @@ internal sealed class SchemaRule
     /// <exception cref="DataError">The rule is invalid.</exception>
     public SchemaRule(JsonNode? rule)
     {
+        var translated = Draft4.ToDraft6(rule);
+        new RuleReferences(translated).CheckForCycles();
         try
         {
             var options = new BuildOptions { Dialect = Dialect.Draft06, SchemaRegistry = new SchemaRegistry() };
-            _schema = JsonSchema.Build(ToElement(Draft4.ToDraft6(rule)), options);
+            _schema = JsonSchema.Build(ToElement(translated), options);
         }
         catch (Exception e) when (e is JsonSchemaException or ArgumentException or FormatException or InvalidOperationException)
         {

@@ -37,7 +37,7 @@ internal static class AnalyzerProperties
             "geojson" => Fill("""{"options":{},"type":"shape","legacy":false}"""),
             "geo_s2" => Fill("""{"options":{},"type":"shape","format":"latLngDouble"}"""),
             "geopoint" => Fill("""{"latitude":[],"longitude":[],"options":{}}"""),
-            _ => throw new DataError(501, DataError.NotImplemented, $"Not implemented analyzer type '{type}'."),
+            _ => throw DataError.NotEmulated($"analyzers of the unknown type '{type}'"),
         };
 
         // No list means the words of a file, which an empty list does not.

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Agency.Store;
 using Armadillo.ArangodEmulator.Cluster;
 using Armadillo.ArangodEmulator.Databases;
+using Armadillo.ArangodEmulator.Sharding;
 using Armadillo.ArangodEmulator.Supervision;
 
 namespace Armadillo.ArangodEmulator.Search;
@@ -41,6 +42,7 @@ internal sealed class PlannedViews(ClusterMember cluster, string database) : IVi
                 throw DataError.DuplicateName();
             }
 
+            PlanKeys.Check(changed?.Definition);
             var write = changed is null ? new Change().Delete($"{path}/{id}") : new Change().Set($"{path}/{id}", changed.Definition);
             write.Increment("Plan/Version").WhenUnchanged(path, tree.At(path)).WhenPresent($"Plan/Databases/{database}");
             if (await cluster.CommitAsync(write, cancellationToken) is { } index)

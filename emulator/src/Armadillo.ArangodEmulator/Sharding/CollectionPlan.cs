@@ -35,6 +35,7 @@ internal sealed record CollectionPlan(CollectionProperties Properties, IReadOnly
             throw DataError.NotEmulated("smart collections");
         }
 
+        PlanKeys.Check(body["schema"]);
         var satellite = like?.IsSatellite ?? (body["replicationFactor"] is null ? defaults.Satellite : WantsSatellite(body));
         var plan = new CollectionPlan(
             properties, keys,

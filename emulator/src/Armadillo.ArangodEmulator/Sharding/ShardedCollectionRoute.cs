@@ -117,6 +117,7 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
                     change.Set($"{collection.Path}/writeConcern", value).Set($"{collection.Path}/minReplicationFactor", value);
                     break;
                 case "schema":
+                    PlanKeys.Check(value);
                     change.Set($"{collection.Path}/{key}", schema?.ToJson());
                     break;
                 case "computedValues" when value is null or JsonArray { Count: 0 }:

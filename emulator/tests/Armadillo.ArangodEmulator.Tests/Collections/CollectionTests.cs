@@ -21,7 +21,7 @@ public sealed class CollectionTests
         Assert.Equal("traditional", (string?)properties.Body["keyOptions"]!["type"]);
         Assert.Equal((409, 1207L), Error(await PostAsync(server, Path, """{"name":"products"}""")));
         Assert.Equal((400, 1208L), Error(await PostAsync(server, Path, """{"name":"no/good"}""")));
-        Assert.Equal(501, (await PostAsync(server, Path, """{"name":"x","schema":{"rule":{}}}""")).Status);
+        Assert.Equal(501, (await PostAsync(server, Path, """{"name":"x","computedValues":[{"name":"a"}]}""")).Status);
 
         await PostAsync(server, "/_api/document/products", """[{},{},{}]""");
         var id = (string?)(await server.GetAsync($"{Path}/products")).Body!["id"];

@@ -13,6 +13,9 @@ internal sealed record DocumentedEndpoint(
     /// <summary>The name in disagreements.txt.</summary>
     public string Key => Name.Replace(' ', ':');
 
+    /// <summary>The names of the query parameters and headers.</summary>
+    public required IReadOnlyList<string> Parameters { get; init; }
+
     public static IReadOnlyList<DocumentedEndpoint> All { get; } =
     [
         .. ConformanceData.ReadJson("http-endpoints-3.12.json").AsArray()
@@ -67,5 +70,8 @@ internal sealed record DocumentedEndpoint(
         (string)e["path"]!,
         [.. e["params"]!.AsArray().Where(static p => (string?)p!["in"] == "query" && (bool)p["required"]!).Select(static p => (string)p!["name"]!)],
         e["body"]?["application/json"],
-        e["responses"]!.AsObject().ToDictionary(static r => r.Key, static r => r.Value?["application/json"]));
+        e["responses"]!.AsObject().ToDictionary(static r => r.Key, static r => r.Value?["application/json"]))
+    {
+        Parameters = [.. e["params"]!.AsArray().Where(static p => (string?)p!["in"] != "path").Select(static p => (string)p!["name"]!)],
+    };
 }

@@ -39,7 +39,7 @@ public sealed class IndexTests : IAsyncLifetime
         Assert.Equal((400, 1210L), Error(await PostAsync(_server, Root, """{"type":"persistent","fields":["n"],"unique":true}""")));
         Assert.Equal(201, (await PostAsync(_server, Root, """{"type":"persistent","fields":["m"],"unique":true,"sparse":true,"name":"byM"}""")).Status);
         Assert.Equal((400, 1005L), Error(await PostAsync(_server, Root, """{"type":"geo","fields":["m"],"name":"byM"}""")));
-        Assert.Equal(501, (await PostAsync(_server, Root, """{"type":"inverted","fields":["x"]}""")).Status);
+        Assert.Equal(501, (await PostAsync(_server, Root, """{"type":"vector","fields":["x"]}""")).Status);
         await _server.RestartAsync("--server.authentication", "false");
         Assert.Equal(202, (await PostAsync(_server, "/_api/document/products", """{"m":1}""")).Status);
         Assert.Equal((409, 1210L), Error(await PostAsync(_server, "/_api/document/products", """{"m":1.0}""")));

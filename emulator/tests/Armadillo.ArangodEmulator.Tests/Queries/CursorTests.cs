@@ -3,17 +3,18 @@ using static Armadillo.ArangodEmulator.Tests.Databases.DatabaseTests;
 
 namespace Armadillo.ArangodEmulator.Tests.Queries;
 
+[Trait("Server", "Any")]
 public sealed class CursorTests : IAsyncLifetime
 {
     private const string Path = "/_api/cursor";
 
-    private SingleServer _server = null!;
+    private DataServer _server = null!;
 
     public async Task InitializeAsync()
     {
-        _server = await SingleServer.ReadyAsync("--server.authentication", "false");
-        await PostAsync(_server, "/_api/collection", """{"name":"products"}""");
-        await PostAsync(_server, "/_api/document/products", """[{"_key":"a","x":3,"t":"u"},{"_key":"b","x":1,"t":"v"},{"_key":"c","x":2,"t":"u"}]""");
+        _server = await DataServer.StartAsync();
+        await _server.PostAsync("/_api/collection", """{"name":"products"}""");
+        await _server.PostAsync("/_api/document/products", """[{"_key":"a","x":3,"t":"u"},{"_key":"b","x":1,"t":"v"},{"_key":"c","x":2,"t":"u"}]""");
     }
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
@@ -44,7 +45,7 @@ public sealed class CursorTests : IAsyncLifetime
     public async Task Bind_variables_stand_for_values_and_collections()
     {
         var body = """{"query":"FOR d IN @@c FILTER d.x == @v RETURN d[@name]","bindVars":{"@c":"products","v":1,"name":"_key"}}""";
-        Assert.Equal("""["b"]""", (await PostAsync(_server, Path, body)).Body!["result"]!.ToJsonString());
+        Assert.Equal("""["b"]""", (await _server.PostAsync(Path, body)).Body!["result"]!.ToJsonString());
         Assert.Equal((400, 1551L), Error(await QueryAsync("RETURN @missing")));
     }
 
@@ -65,32 +66,32 @@ public sealed class CursorTests : IAsyncLifetime
     [Fact]
     public async Task Batches_come_until_there_are_no_more()
     {
-        var only = await PostAsync(_server, Path, """{"query":"FOR p IN products LIMIT 2 RETURN p","count":true,"batchSize":2}""");
+        var only = await _server.PostAsync(Path, """{"query":"FOR p IN products LIMIT 2 RETURN p","count":true,"batchSize":2}""");
         ResponseAssert.HasAttributes(only, 201, "result", "hasMore", "count", "cached", "extra", "error", "code");
         Assert.Equal((2, false), (only.Body!["result"]!.AsArray().Count, (bool?)only.Body["hasMore"]));
         var full = """{"query":"FOR i IN 1..1000 FILTER i > 500 LIMIT 10 RETURN i","count":true,"options":{"fullCount":true}}""";
-        var counted = await PostAsync(_server, Path, full);
+        var counted = await _server.PostAsync(Path, full);
         Assert.Equal((201, 10), (counted.Status, (int?)counted.Body!["count"]));
         Assert.Equal(500, (int?)counted.Body!["extra"]!["stats"]!["fullCount"]);
 
-        var first = await PostAsync(_server, Path, """{"query":"FOR i IN 1..5 RETURN i","count":true,"batchSize":2}""");
+        var first = await _server.PostAsync(Path, """{"query":"FOR i IN 1..5 RETURN i","count":true,"batchSize":2}""");
         var id = (string?)first.Body!["id"];
-        var second = await PostAsync(_server, $"{Path}/{id}", "");
+        var second = await _server.PostAsync($"{Path}/{id}", "");
         ResponseAssert.HasAttributes(second, 200, "result", "hasMore", "id", "count", "extra", "cached", "nextBatchId", "error", "code");
         Assert.Equal(("[3,4]", true), (second.Body!["result"]!.ToJsonString(), (bool?)second.Body["hasMore"]));
-        var last = await PostAsync(_server, $"{Path}/{id}", "");
+        var last = await _server.PostAsync($"{Path}/{id}", "");
         Assert.Equal("[5]", last.Body!["result"]!.ToJsonString());
         Assert.False((bool?)last.Body["hasMore"]);
-        Assert.Equal((404, 1600L), Error(await PostAsync(_server, $"{Path}/{id}", "")));
+        Assert.Equal((404, 1600L), Error(await _server.PostAsync($"{Path}/{id}", "")));
     }
 
     [Fact]
     public async Task A_cursor_that_is_deleted_is_gone()
     {
-        var id = (string?)(await PostAsync(_server, Path, """{"query":"FOR i IN 1..5 RETURN i","batchSize":2}""")).Body!["id"];
-        var deleted = await Requests.SendAsync(HttpMethod.Delete, _server.Port, $"{Path}/{id}");
+        var id = (string?)(await _server.PostAsync(Path, """{"query":"FOR i IN 1..5 RETURN i","batchSize":2}""")).Body!["id"];
+        var deleted = await _server.SendAsync(HttpMethod.Delete, $"{Path}/{id}");
         Assert.Equal((202, $$"""{"id":"{{id}}","error":false,"code":202}"""), (deleted.Status, deleted.Body!.ToJsonString()));
-        Assert.Equal((404, 1600L), Error(await PostAsync(_server, $"{Path}/{id}", "")));
+        Assert.Equal((404, 1600L), Error(await _server.PostAsync($"{Path}/{id}", "")));
     }
 
     [Fact]
@@ -108,6 +109,7 @@ public sealed class CursorTests : IAsyncLifetime
     [Theory]
     [InlineData("RETURN GEO_DISTANCE([0, 0], [1, 1])")]
     [InlineData("FOR d IN products SEARCH d.x == 1 RETURN d")]
+    [Trait("Server", "Emulator")]
     public async Task What_is_beyond_the_emulator_is_refused_by_name(string query)
     {
         var answer = await QueryAsync(query);
@@ -130,16 +132,16 @@ public sealed class CursorTests : IAsyncLifetime
     [Fact]
     public async Task An_empty_query_and_an_unknown_collection_are_errors()
     {
-        Assert.Equal((400, 1502L), Error(await PostAsync(_server, Path, "")));
+        Assert.Equal((400, 1502L), Error(await _server.PostAsync(Path, "")));
         Assert.Equal((404, 1203L), Error(await QueryAsync("FOR d IN nowhere RETURN d")));
     }
 
     [Fact]
     public async Task The_count_of_a_stream_is_not_told_and_only_its_last_batch_says_how_it_went()
     {
-        var first = (await PostAsync(_server, Path, """{"query":"FOR i IN 1..3 RETURN i","batchSize":2,"count":true,"options":{"stream":true}}""")).Body!;
+        var first = (await _server.PostAsync(Path, """{"query":"FOR i IN 1..3 RETURN i","batchSize":2,"count":true,"options":{"stream":true}}""")).Body!;
         Assert.Equal(["result", "hasMore", "id", "nextBatchId", "cached", "error", "code"], first.AsObject().Select(static m => m.Key));
-        var last = (await PostAsync(_server, $"{Path}/{first["id"]}", "")).Body!;
+        var last = (await _server.PostAsync($"{Path}/{first["id"]}", "")).Body!;
         Assert.Equal(["result", "hasMore", "cached", "extra", "error", "code"], last.AsObject().Select(static m => m.Key));
     }
 
@@ -152,10 +154,10 @@ public sealed class CursorTests : IAsyncLifetime
     }
 
     private Task<Answer> QueryAsync(string query) =>
-        PostAsync(_server, Path, new System.Text.Json.Nodes.JsonObject { ["query"] = query }.ToJsonString());
+        _server.PostAsync(Path, new System.Text.Json.Nodes.JsonObject { ["query"] = query }.ToJsonString());
 
     private Task<Answer> LimitedAsync(string query, long limit) =>
-        PostAsync(_server, Path, new System.Text.Json.Nodes.JsonObject { ["query"] = query, ["memoryLimit"] = limit }.ToJsonString());
+        _server.PostAsync(Path, new System.Text.Json.Nodes.JsonObject { ["query"] = query, ["memoryLimit"] = limit }.ToJsonString());
 
     private async Task<string> RowsAsync(string query) => (await QueryAsync(query)).Body!["result"]!.ToJsonString();
 }

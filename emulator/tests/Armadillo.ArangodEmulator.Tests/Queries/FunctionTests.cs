@@ -1,18 +1,18 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Tests.Processes;
-using static Armadillo.ArangodEmulator.Tests.Databases.DatabaseTests;
 
 namespace Armadillo.ArangodEmulator.Tests.Queries;
 
+[Trait("Server", "Any")]
 public sealed class FunctionTests : IAsyncLifetime
 {
-    private SingleServer _server = null!;
+    private DataServer _server = null!;
 
     public async Task InitializeAsync()
     {
-        _server = await SingleServer.ReadyAsync("--server.authentication", "false");
-        await PostAsync(_server, "/_api/collection", """{"name":"products"}""");
-        await PostAsync(_server, "/_api/document/products", """[{"_key":"a","x":3},{"_key":"b","x":1}]""");
+        _server = await DataServer.StartAsync();
+        await _server.PostAsync("/_api/collection", """{"name":"products"}""");
+        await _server.PostAsync("/_api/document/products", """[{"_key":"a","x":3},{"_key":"b","x":1}]""");
     }
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
@@ -60,5 +60,5 @@ public sealed class FunctionTests : IAsyncLifetime
 
     private static string Comparable(string json) => JsonNode.Parse(json)!.ToJsonString();
 
-    private Task<Answer> QueryAsync(string query) => PostAsync(_server, "/_api/cursor", new JsonObject { ["query"] = query }.ToJsonString());
+    private Task<Answer> QueryAsync(string query) => _server.PostAsync("/_api/cursor", new JsonObject { ["query"] = query }.ToJsonString());
 }

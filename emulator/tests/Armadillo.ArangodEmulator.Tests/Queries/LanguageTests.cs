@@ -1,6 +1,7 @@
 namespace Armadillo.ArangodEmulator.Tests.Queries;
 
 [Collection(QueryServer.Collection)]
+[Trait("Server", "Any")]
 public sealed class LanguageTests(QueryServer server)
 {
     [Theory]
@@ -71,6 +72,7 @@ public sealed class LanguageTests(QueryServer server)
     [InlineData("FOR p IN products WINDOW { preceding: 1 } AGGREGATE s = SUM(p.x) RETURN s", "WINDOW at position 1:19")]
     [InlineData("FOR p IN OUTBOUND K_SHORTEST_PATHS 'towns/A' TO 'towns/D' roads RETURN p", "K_SHORTEST_PATHS at position 1:19")]
     [InlineData("INSERT {} IN products FOR v IN ANY SHORTEST_PATH 'towns/A' TO 'towns/D' roads RETURN v", "after a write at position 1:23")]
+    [Trait("Server", "Emulator")]
     public async Task A_refusal_names_the_construct_its_position_and_the_way_to_a_real_server(string query, string expected)
     {
         var answer = await server.QueryAsync(query);

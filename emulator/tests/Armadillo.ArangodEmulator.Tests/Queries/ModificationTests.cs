@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Queries;
 
 [Collection(QueryServer.Collection)]
+[Trait("Server", "Any")]
 public sealed class ModificationTests(QueryServer server)
 {
     [Fact]
@@ -76,17 +76,28 @@ public sealed class ModificationTests(QueryServer server)
         string[] transactions = [await BeginAsync(c), await BeginAsync(c)];
         foreach (var id in transactions)
         {
-            var answer = await Requests.SendAsync(HttpMethod.Post, server.Port, "/_api/cursor", null, upsert, ("x-arango-trx-id", id));
+            var answer = await server.Database.SendAsync(HttpMethod.Post, "/_api/cursor", upsert, ("x-arango-trx-id", id));
             Assert.Equal(201, answer.Status);
         }
 
         await server.AssertRowsAsync("[0]", $"RETURN LENGTH({c})");
         foreach (var id in transactions)
         {
-            Assert.Equal(200, (await Requests.SendAsync(HttpMethod.Put, server.Port, $"/_api/transaction/{id}")).Status);
+            Assert.Equal(200, (await server.Database.SendAsync(HttpMethod.Put, $"/_api/transaction/{id}")).Status);
         }
 
         await server.AssertRowsAsync("[2]", $"RETURN LENGTH({c})");
+    }
+
+    [Fact]
+    public async Task A_subquery_writes_the_collection_of_its_loop_which_does_not_see_that()
+    {
+        var c = await server.CreateCollectionAsync();
+        await server.RowsAsync($"FOR i IN 1..2 INSERT {{}} INTO {c}");
+
+        await server.AssertRowsAsync("[1,1]", $"FOR d IN {c} LET copy = (INSERT {{}} INTO {c}) RETURN 1");
+
+        await server.AssertRowsAsync("[4]", $"RETURN LENGTH({c})");
     }
 
     private async Task<string> BeginAsync(string collection)

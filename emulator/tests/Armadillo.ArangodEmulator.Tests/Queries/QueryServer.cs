@@ -8,13 +8,13 @@ public sealed class QueryServer : IAsyncLifetime
 {
     public const string Collection = "queries";
 
-    private SingleServer _server = null!;
+    private DataServer _server = null!;
 
-    internal int Port => _server.Port;
+    internal DataServer Database => _server;
 
     public async Task InitializeAsync()
     {
-        _server = await SingleServer.ReadyAsync("--server.authentication", "false", "--default-language", "en_US_POSIX");
+        _server = await DataServer.StartAsync();
         await PostAsync("/_api/collection", """{"name":"products"}""");
         await PostAsync(
             "/_api/document/products", """[{"_key":"a","x":3,"t":"u"},{"_key":"b","x":1,"t":"v"},{"_key":"c","x":2,"t":"u"}]""");
@@ -28,7 +28,7 @@ public sealed class QueryServer : IAsyncLifetime
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
 
-    internal Task<Answer> PostAsync(string path, string body) => Requests.SendAsync(HttpMethod.Post, Port, path, null, body);
+    internal Task<Answer> PostAsync(string path, string body) => _server.PostAsync(path, body);
 
     internal async Task<string> CreateCollectionAsync()
     {
@@ -50,9 +50,7 @@ public sealed class QueryServer : IAsyncLifetime
     /// <summary>Compares the rows with JSON in which single quotes stand for double quotes.</summary>
     internal async Task AssertRowsAsync(string expected, string query, string parameters = "{}")
     {
-        var rows = await RowsAsync(query, parameters);
-        var agrees = JsonNode.DeepEquals(JsonNode.Parse(expected.Replace('\'', '"')), rows);
-        Assert.True(agrees, $"Expected {expected}, got {rows.ToJsonString()}");
+        DataServer.AssertJson(expected, await RowsAsync(query, parameters));
     }
 }
 

@@ -35,7 +35,7 @@ public sealed class ClusterDocumentTests
         Assert.Equal(202, inserted.Status);
         Assert.Equal(["products/a", "products/b", "products/c"], inserted.Body!.AsArray().Select(static d => (string?)d!["_id"]));
         var mixed = await SendAsync(cluster, HttpMethod.Post, Path, """[{"_key":"a"},{"_key":"d"},{"_key":"b"},{"_key":"no good"}]""");
-        Assert.Equal("1210:2,1221:1", mixed.Headers.GetValues("x-arango-error-codes").Single());
+        Assert.Equal("""{"1210":2,"1221":1}""", mixed.Headers.GetValues("x-arango-error-codes").Single());
         Assert.Equal("d", (string?)mixed.Body![1]!["_key"]);
         var read = await SendAsync(cluster, HttpMethod.Put, $"{Path}?onlyget=true", """["b","nobody",{"_id":"products/c"}]""");
         Assert.Equal(["b", null, "c"], read.Body!.AsArray().Select(static d => (string?)d!["_key"]));

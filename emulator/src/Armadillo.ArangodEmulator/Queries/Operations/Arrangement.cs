@@ -22,6 +22,11 @@ internal static class Arrangement
             }
         }
 
+        if (rules.IsOn("move-calculations-down"))
+        {
+            MoveSubqueriesDown(arranged);
+        }
+
         for (var i = 0; i < arranged.Count; i++)
         {
             if (arranged[i] is ForOperation loop)
@@ -53,6 +58,25 @@ internal static class Arrangement
         }
 
         return place;
+    }
+
+    /// <summary>A subquery runs only for the rows that a later LIMIT passes on, unless its result chooses them.</summary>
+    private static void MoveSubqueriesDown(List<Operation> operations)
+    {
+        for (var i = operations.Count - 1; i >= 0; i--)
+        {
+            if (operations[i] is not LetOperation { Value: { HasSubquery: true, IsDeterministic: true } } subquery)
+            {
+                continue;
+            }
+
+            var passable = operations.Skip(i + 1).TakeWhile(later =>
+                later is FilterOperation or SortOperation or LimitOperation or LetOperation
+                && later.Expressions.All(own => own is { IsDeterministic: true } && !own.Variables.Contains(subquery.Variable)));
+            var distance = passable.ToList().FindLastIndex(static later => later is LimitOperation) + 1;
+            operations.RemoveAt(i);
+            operations.Insert(i + distance, subquery);
+        }
     }
 
     private static bool CanPass(Operation operation, Expression expression) =>

@@ -9,6 +9,18 @@ public sealed class CollectionGroupTests(GroupCluster cluster) : IClassFixture<G
 {
 
     [Fact]
+    public async Task A_schema_is_added_and_removed_through_the_log()
+    {
+        await cluster.CreateAsync("validated", "");
+        await using var db = new DataServer(cluster.Servers.Port("coordinator"), $"/_db/{GroupCluster.Database}", cluster.Servers.Token);
+
+        await db.OkAsync("PUT collection/validated/properties {'schema':{'rule':{'required':['n']}}}");
+        await db.FailsAsync(400, 1620, "POST document/validated {}");
+        await db.OkAsync("PUT collection/validated/properties {'schema':null}");
+        await db.OkAsync("POST document/validated {}");
+    }
+
+    [Fact]
     public async Task Collections_of_a_group_share_its_logs_and_the_tree_says_so()
     {
         var first = await cluster.CreateAsync("first", "\"numberOfShards\":2,\"replicationFactor\":2,\"writeConcern\":1");

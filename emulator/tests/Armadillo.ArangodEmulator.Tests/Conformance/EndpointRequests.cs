@@ -51,6 +51,7 @@ internal static partial class EndpointRequests
         ["PUT /_admin/cluster/maintenance"] = "\"off\"",
         ["PUT /_admin/cluster/maintenance/{DB-Server-ID}"] = """{"mode":"normal"}""",
         ["PUT /_admin/log/level"] = """{"general":"INFO"}""",
+        ["POST /_api/analyzer"] = """{"name":"plain","type":"identity"}""",
         ["POST /_api/index"] = """{"type":"persistent","fields":["a"]}""",
         ["POST /_api/index#fulltext"] = """{"type":"fulltext","fields":["a"]}""",
         ["POST /_api/index#geo"] = """{"type":"geo","fields":["a"]}""",
@@ -58,6 +59,7 @@ internal static partial class EndpointRequests
         ["POST /_api/index#mdi"] = """{"type":"mdi","fields":["a","b"],"fieldValueTypes":"double"}""",
         ["POST /_api/index#persistent"] = """{"type":"persistent","fields":["b"]}""",
         ["POST /_api/index#ttl"] = """{"type":"ttl","fields":["c"],"expireAfter":3600}""",
+        ["POST /_api/index#vector"] = """{"type":"vector","fields":["d"]}""",
         ["POST /_api/transaction/begin"] = """{"collections":{}}""",
         ["POST /_api/import"] = """["a"]""" + "\n[1]",
     };

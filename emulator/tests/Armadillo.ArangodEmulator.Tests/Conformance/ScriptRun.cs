@@ -37,6 +37,11 @@ internal sealed partial class ScriptRun(int port, string authorization)
         // A collection that a transaction writes is dropped when that has ended.
         await DeleteAsync("/_api/transaction/write");
         await DeleteAsync("/_api/job/all");
+        foreach (var view in await NamesAsync("/_api/view", "name"))
+        {
+            await DeleteAsync($"/_api/view/{view}");
+        }
+
         foreach (var analyzer in (await NamesAsync("/_api/analyzer", "name")).Where(static n => n.Contains("::", StringComparison.Ordinal)))
         {
             await DeleteAsync($"/_api/analyzer/{analyzer}");

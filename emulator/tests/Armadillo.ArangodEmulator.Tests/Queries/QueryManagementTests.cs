@@ -19,14 +19,16 @@ public sealed class QueryManagementTests : IAsyncLifetime
     public async Task A_query_is_read_and_shown_without_being_run()
     {
         var answer = await PostAsync(_server, Root, """{"query":"FOR i IN 1..100 FILTER i > 10 LIMIT 2 RETURN i * 3"}""");
-        const string I = """{"type":"reference","name":"i","id":0}""";
+        const string I = """{"type":"reference","name":"i","id":0,"subqueryReference":false}""";
         const string For =
             """{"type":"for","subNodes":[{"type":"variable","name":"i","id":0},{"type":"range","subNodes":[{"type":"value","value":1},{"type":"value","value":100}]},{"type":"no-op"}]}""";
         const string Filter = $$"""{"type":"filter","subNodes":[{"type":"compare >","subNodes":[{{I}},{"type":"value","value":10}]}]}""";
         const string Limit = """{"type":"limit","subNodes":[{"type":"value","value":0},{"type":"value","value":2}]}""";
         const string Return = $$"""{"type":"return","subNodes":[{"type":"times","subNodes":[{{I}},{"type":"value","value":3}]}]}""";
-        var expected =
-            $$"""{"error":false,"code":200,"parsed":true,"collections":[],"bindVars":[],"ast":[{"type":"root","subNodes":[{{For}},{{Filter}},{{Limit}},{{Return}}]}]}""";
+        var expected = $$"""
+            {"error":false,"code":200,"parsed":true,"collections":[],"bindVars":[],
+             "ast":[{"type":"root","subNodes":[{{For}},{{Filter}},{{Limit}},{{Return}}]}],"warnings":[]}
+            """;
         Assert.Equal(JsonNode.Parse(expected)!.ToJsonString(), answer.Body!.ToJsonString());
 
         var named = await PostAsync(_server, Root, """{"query":"FOR d IN @@c FILTER d.x == @v FOR e IN things RETURN e"}""");

@@ -68,6 +68,12 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         {
             var lastPass = await UndoChangesAsync(position, cancellationToken).ConfigureAwait(false);
             await WaitForSearchIndexesAsync(lastPass, cancellationToken).ConfigureAwait(false);
+            if (!lastPass.InvertedIndexes.IsEmpty && _position is not null)
+            {
+                // The temporary views of that wait have moved the position. Without a new one, no later reset could be skipped.
+                position = await WritePosition.ReadAsync(arango, server, cancellationToken).ConfigureAwait(false);
+                await UndoChangesAsync(position, cancellationToken).ConfigureAwait(false);
+            }
         }
         catch (IrreversibleChangeException e)
         {

@@ -14,7 +14,8 @@ public sealed class CursorTests : IAsyncLifetime
     {
         _server = await DataServer.StartAsync();
         await _server.PostAsync("/_api/collection", """{"name":"products"}""");
-        await _server.PostAsync("/_api/document/products", """[{"_key":"a","x":3,"t":"u"},{"_key":"b","x":1,"t":"v"},{"_key":"c","x":2,"t":"u"}]""");
+        await _server.PostAsync(
+            "/_api/document/products", """[{"_key":"a","x":3,"t":"u"},{"_key":"b","x":1,"t":"v"},{"_key":"c","x":2,"t":"u"}]""");
     }
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
@@ -139,7 +140,8 @@ public sealed class CursorTests : IAsyncLifetime
     [Fact]
     public async Task The_count_of_a_stream_is_not_told_and_only_its_last_batch_says_how_it_went()
     {
-        var first = (await _server.PostAsync(Path, """{"query":"FOR i IN 1..3 RETURN i","batchSize":2,"count":true,"options":{"stream":true}}""")).Body!;
+        var first = (await _server.PostAsync(
+            Path, """{"query":"FOR i IN 1..3 RETURN i","batchSize":2,"count":true,"options":{"stream":true}}""")).Body!;
         Assert.Equal(["result", "hasMore", "id", "nextBatchId", "cached", "error", "code"], first.AsObject().Select(static m => m.Key));
         var last = (await _server.PostAsync($"{Path}/{first["id"]}", "")).Body!;
         Assert.Equal(["result", "hasMore", "cached", "extra", "error", "code"], last.AsObject().Select(static m => m.Key));

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Databases;
-using Armadillo.ArangodEmulator.Http;
 using Json.Schema;
 
 namespace Armadillo.ArangodEmulator.Schemas;
@@ -9,19 +8,21 @@ namespace Armadillo.ArangodEmulator.Schemas;
 /// <summary>A JSON Schema of draft 4, as arangod applies it to documents.</summary>
 internal sealed class SchemaRule
 {
-    private readonly JsonSchema _schema;
+    private readonly EvaluationOptions _options = new() { EvaluateAs = SpecVersion.Draft6, RequireFormatValidation = true };
+    private readonly string _text;
+    private JsonSchema _schema;
 
     /// <exception cref="DataError">The rule is invalid.</exception>
     public SchemaRule(JsonNode? rule)
     {
         var translated = Draft4.ToDraft6(rule);
         new RuleReferences(translated).CheckForCycles();
+        _text = translated.ToJsonString();
         try
         {
-            var options = new BuildOptions { Dialect = Dialect.Draft06, SchemaRegistry = new SchemaRegistry() };
-            _schema = JsonSchema.Build(ToElement(translated), options);
+            _schema = JsonSchema.FromText(_text);
         }
-        catch (Exception e) when (e is JsonSchemaException or ArgumentException or FormatException or InvalidOperationException)
+        catch (Exception e) when (e is JsonException or ArgumentException or FormatException or InvalidOperationException)
         {
             throw CollectionSchema.Invalid(e.Message);
         }
@@ -34,13 +35,14 @@ internal sealed class SchemaRule
             .Select(static attribute => KeyValuePair.Create(attribute.Key, attribute.Value?.DeepClone())));
         try
         {
-            return _schema.Evaluate(ToElement(visible), new EvaluationOptions { RequireFormatValidation = true }).IsValid;
+            return _schema.Evaluate(JsonNode.Parse(visible.ToJsonString()), _options).IsValid;
         }
-        catch (Exception e) when (e is JsonSchemaException or FormatException or OverflowException or InvalidOperationException)
+        catch (Exception e) when (e is JsonSchemaException or RefResolutionException or ArgumentException or FormatException
+            or OverflowException or InvalidOperationException)
         {
+            // The package keeps its half-built constraints, which would allow the next document.
+            _schema = JsonSchema.FromText(_text);
             throw DataError.NotEmulated($"the validation of this document against its schema ({e.Message})");
         }
     }
-
-    private static JsonElement ToElement(JsonNode node) => JsonSerializer.SerializeToElement(node, EmulatorJson.Default.JsonNode);
 }

@@ -137,6 +137,16 @@ public abstract class WriteRuleTests(OneCluster? cluster) : DatabaseTest(cluster
 [Trait("Server", "Any")]
 public sealed class SingleServerWriteRuleTests() : WriteRuleTests(null)
 {
+    [Fact]
+    [Trait("Server", "Emulator")]
+    public async Task A_reference_that_cannot_be_resolved_refuses_every_write()
+    {
+        await Db.OkAsync("POST collection {'name':'c','schema':{'rule':{'properties':{'v':{'allOf':[{'$ref':'#/missing'}]}}}}}");
+
+        await Db.FailsAsync(501, 9, "POST document/c {'v':1}");
+        await Db.FailsAsync(501, 9, "POST document/c {'v':2}");
+    }
+
     [Theory]
     [InlineData("{'rule':1}")]
     [InlineData("{'rule':{},'level':'lax'}")]

@@ -80,7 +80,8 @@ public sealed class ClusterCollectionTests
             ],
             names);
         var users = planned.First(static c => (string?)c.Value!["name"] == "_users").Key;
-        Assert.Equal("10001", users);
+        // The supervision usually reserves its block of 10,000 IDs first, but the coordinator can overtake it.
+        Assert.Contains(users, (string[])["1", "10001"]);
         Assert.All(planned.Where(c => c.Key != users), c => Assert.Equal(users, (string?)c.Value!["distributeShardsLike"]));
         Assert.True((bool?)await cluster.ReadAgencyAsync("arango", "SystemCollectionsCreated"));
         Assert.All(planned, static c => Assert.Equal("primary", (string?)c.Value!["indexes"]![0]!["type"]));

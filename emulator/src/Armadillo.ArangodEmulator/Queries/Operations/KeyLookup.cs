@@ -22,7 +22,7 @@ internal sealed class KeyLookup
     /// <summary>Returns the documents in the order of their keys, as the primary index does.</summary>
     public List<AqlValue> Find(QueryCollection collection, Row row)
     {
-        var keys = new SortedSet<string>(StringComparer.Ordinal);
+        var keys = new List<string>(1);
         foreach (var term in _alternatives)
         {
             var prefix = term.IsId ? $"{collection.Name}/" : "";
@@ -36,7 +36,7 @@ internal sealed class KeyLookup
             }
         }
 
-        return collection.FindAll(keys);
+        return collection.FindAll(keys.Count > 1 ? [.. keys.Distinct().Order(StringComparer.Ordinal)] : keys);
     }
 
     private static List<Term>? Read(Expression condition, LoopConditions loop) => condition switch

@@ -30,10 +30,12 @@ internal sealed class QueryCollection(IDocuments documents, StoreLock store, Can
         _snapshot ??= [.. store.Wait(Source.AllAsync(cancellationToken)).Select(JsonValues.FromJson)];
 
     /// <summary>Returns the documents that exist, in the order of the keys.</summary>
-    public List<AqlValue> FindAll(IReadOnlyCollection<string> keys)
+    public List<AqlValue> FindAll(List<string> keys)
     {
         Load(keys);
-        return [.. keys.Select(Find).Where(static document => !document.IsNull)];
+        var documents = keys.ConvertAll(Find);
+        documents.RemoveAll(static document => document.IsNull);
+        return documents;
     }
 
     /// <summary>Returns a document, or null.</summary>

@@ -69,7 +69,7 @@ internal static class DocumentBatch
         ? [.. array.EnumerateArray().Select(item => item.GetRawText())]
         : null;
 
-    /// <summary>The manual gives the header as <c>1200:17,1205:10</c>, and a server may send it as a JSON object.</summary>
+    /// <summary>The manual gives the header as <c>1200:17,1205:10</c>, but its recordings of a server have a JSON object.</summary>
     private static List<KeyValuePair<string, string>> AddCount(IReadOnlyList<KeyValuePair<string, string>> headers, int number, int count)
     {
         var isCounts = headers.ToLookup(header => header.Key.Equals(CountsHeader, StringComparison.OrdinalIgnoreCase));
@@ -80,7 +80,7 @@ internal static class DocumentBatch
             counts[parts[0]] = counts.GetValueOrDefault(parts[0]) + parts[1];
         }
 
-        var entries = counts.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Key}:{entry.Value}"));
-        return [.. isCounts[false], new(CountsHeader, string.Join(',', entries))];
+        var entries = counts.Select(entry => string.Create(CultureInfo.InvariantCulture, $"\"{entry.Key}\":{entry.Value}"));
+        return [.. isCounts[false], new(CountsHeader, $"{{{string.Join(',', entries)}}}")];
     }
 }

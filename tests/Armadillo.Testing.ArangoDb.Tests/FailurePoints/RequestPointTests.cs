@@ -238,7 +238,6 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
         request.Headers.Add("x-arango-trx-id", transaction is null ? [] : [transaction]);
         using var response = await Database.HttpClient.SendAsync(request);
         var counts = response.Headers.TryGetValues("x-arango-error-codes", out var values) ? values.Single() : "";
-        counts = string.Concat(counts.Where(static character => character is not ('{' or '}' or '"')));
         return new Reply(response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync()), counts);
     }
 
@@ -282,7 +281,7 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
     {
         /// <summary>The status, and the number of the error for each document or for all.</summary>
         public string Outline =>
-            $"{Status} {string.Join(',', Results)} {string.Join(',', ErrorCounts.Split(',').Order(StringComparer.Ordinal))}";
+            $"{Status} {string.Join(',', Results)} {string.Join(',', ErrorCounts.Split(',', '{', '}').Order(StringComparer.Ordinal))}";
 
         private IEnumerable<string> Results =>
             (Body as JsonArray)?.Select(item => $"{item!["errorNum"]}{item["_key"]}") ?? [$"{Body!["errorNum"]}"];

@@ -1,11 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Armadillo.ArangodEmulator.Cluster;
 
 namespace Armadillo.ArangodEmulator.Schemas;
 
 /// <summary>Translates arangod's draft 4 of JSON Schema into draft 6, the oldest that JsonSchema.Net has.</summary>
-internal static class Draft4
+internal static partial class Draft4
 {
     private const string CodePoint = @"(?>[\s\S][\uDC00-\uDFFF]?)";
 
@@ -38,6 +39,10 @@ internal static class Draft4
                     break;
                 case "$ref" when value?.ToString() is not ['#', ..]:
                     throw CollectionSchema.Invalid("remote schemas are not supported");
+                case "pattern" when value.TextAt() is { } pattern:
+                    // In .NET, a dollar sign also matches before a final line break.
+                    result[keyword] = EscapeClassOrEnd().Replace(pattern, static part => part.Value == "$" ? @"(?![\s\S])" : part.Value);
+                    break;
                 case "format" when value?.ToString() is "date-time" or "email" or "hostname" or "ipv4" or "ipv6" or "uri":
                 case "$ref" or "type" or "enum" or "required" or "multipleOf" or "pattern" or "uniqueItems":
                 case "minLength" or "maxLength" or "minItems" or "maxItems" or "minProperties" or "maxProperties":
@@ -59,6 +64,9 @@ internal static class Draft4
 
         return result;
     }
+
+    [GeneratedRegex(@"\\.|\[(?:\\.|[^\]\\])*\]|\$")]
+    private static partial Regex EscapeClassOrEnd();
 
     private static void ReplaceByPattern(JsonObject rule, string keyword, string pattern)
     {

@@ -118,6 +118,15 @@ public abstract class WriteRuleTests(OneCluster? cluster) : DatabaseTest(cluster
     }
 
     [Fact]
+    public async Task The_end_of_a_pattern_allows_no_line_break()
+    {
+        await Db.OkAsync(@"POST collection {'name':'c','schema':{'rule':{'properties':{'t':{'pattern':'^[$]\\$\\d+$'}}}}}");
+
+        await Db.OkAsync("POST document/c {'t':'$$1'}");
+        await Db.FailsAsync(400, 1620, @"POST document/c {'t':'$$1\n'}");
+    }
+
+    [Fact]
     public async Task The_level_of_a_schema_chooses_the_writes_that_it_checks()
     {
         await Db.OkAsync("POST collection {'name':'c'}");

@@ -64,6 +64,7 @@ internal sealed class StoredDatabase(DatabaseClient database)
 
         await ResetPass.ForEachAsync(_collections, (collection, token) => collection.RestoreAsync(pass, token), cancellationToken)
             .ConfigureAwait(false);
+        await _views.RestoreLinksAsync(pass, cancellationToken).ConfigureAwait(false);
         await _analyzers.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
     }
 

@@ -3,9 +3,14 @@ using Armadillo.Testing.ArangoDb.Data;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
-/// <summary>The graphs, views or analyzers of one database at the baseline. New ones are removed; others must not change.</summary>
+/// <summary>
+/// The graphs, views or analyzers of one database at the baseline. New ones are removed. Of the others, only the links of views may change.
+/// </summary>
 internal sealed class StoredDefinitions
 {
+    /// <summary>What a view loses when a collection or an index is dropped.</summary>
+    private static readonly string[] _links = ["links", "indexes"];
+
     private readonly DatabaseClient _database;
     private readonly string _kind;
     private readonly string _route;
@@ -27,9 +32,15 @@ internal sealed class StoredDefinitions
         var current = await ReadAsync(cancellationToken).ConfigureAwait(false);
         foreach (var (name, definition) in _definitions)
         {
-            if (!JsonNode.DeepEquals(definition, current.GetValueOrDefault(name)))
+            if (!current.TryGetValue(name, out var found)
+                || !JsonNode.DeepEquals(ResetPass.Omit(definition, _links), ResetPass.Omit(found, _links)))
             {
                 throw new IrreversibleChangeException($"the test changed or removed {Describe(name)}");
+            }
+
+            if (!JsonNode.DeepEquals(definition, found))
+            {
+                pass.ChangedObjects.Enqueue(Describe(name));
             }
         }
 
@@ -49,6 +60,41 @@ internal sealed class StoredDefinitions
             pass.ChangedObjects.Enqueue(Describe(name));
             await _database.DeleteAsync(DatabaseClient.GetPath(_route, name), cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Links the views as at the baseline. Call it after the collections, whose restoration can remove a link too.</summary>
+    public async Task RestoreLinksAsync(ResetPass pass, CancellationToken cancellationToken)
+    {
+        if (pass.ChangedObjects.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (var (name, definition) in _definitions)
+        {
+            var path = $"{DatabaseClient.GetPath(_route, name)}/properties";
+            if (await HasAsync(path, definition).ConfigureAwait(false))
+            {
+                continue;
+            }
+
+            try
+            {
+                await _database.SendAsync(HttpMethod.Put, path, definition, cancellationToken).ConfigureAwait(false);
+            }
+            catch (ArangoRequestException e) when (e.Response is not null)
+            {
+                throw new IrreversibleChangeException($"the links of {Describe(name)} could not be restored: {e.Response}");
+            }
+
+            if (!await HasAsync(path, definition).ConfigureAwait(false))
+            {
+                throw new IrreversibleChangeException($"the links of {Describe(name)} could not be restored");
+            }
+        }
+
+        async Task<bool> HasAsync(string path, JsonObject definition) =>
+            JsonNode.DeepEquals(definition, await _database.GetAsync(path, cancellationToken).ConfigureAwait(false));
     }
 
     private string Describe(string name) => $"{_kind} {_database.Qualify(name)}";

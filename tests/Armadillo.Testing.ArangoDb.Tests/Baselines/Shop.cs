@@ -61,6 +61,7 @@ internal static class Shop
         Fast("remove a document that predates its schema", "PUT /_db/shop/_api/collection/events/truncate"),
         Fast("remove a schema", """PUT /_db/shop/_api/collection/events/properties {"schema":null}"""),
         Fast("add a schema", """PUT /_db/shop/_api/collection/locks/properties {"schema":{"rule":{"required":["a"]}}}"""),
+        Fast("remove the link of a view", """PATCH /_db/shop/_api/view/catalog/properties {"links":{"orders":null}}"""),
         Fast("use a padded key", """POST /_db/shop/_api/document/events {"at":1}"""),
         Fast("drop a collection with generated UUIDs", "DELETE /_db/shop/_api/collection/tokens"),
     ];
@@ -101,6 +102,8 @@ internal static class Shop
             """POST /_db/shop/_api/collection {"name":"tokens","keyOptions":{"type":"uuid","allowUserKeys":false}}""",
             """POST /_db/shop/_api/collection {"name":"events","keyOptions":{"type":"padded","allowUserKeys":false}}""",
             """POST /_db/shop/_api/index?collection=events {"type":"inverted","name":"words","fields":["text"],"analyzer":"words"}""",
+            """POST /_db/shop/_api/view {"name":"alias","type":"search-alias","indexes":[{"collection":"events","index":"words"}]}""",
+            """POST /_db/shop/_api/view {"name":"generated","type":"arangosearch","links":{"tokens":{},"numbered":{}}}""",
             "POST /_db/shop/_api/document/tokens {}",
             "POST /_db/shop/_api/document/events {}",
             """PUT /_db/shop/_api/collection/events/properties {"schema":{"rule":{"required":["at"]}}}""",

@@ -204,6 +204,21 @@ public sealed class FolderTests(MigrationServer server) : IClassFixture<Migratio
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
+    public async Task An_invalid_view_is_a_warning_on_the_emulator()
+    {
+        using var folder = new DataFolder
+        {
+            ["books.json"] = """{"title":"Emma"}""",
+            ["catalog.view.json"] = """{"type":"arangosearch","links":{"books":{"analyzers":["missing"]}}}""",
+        };
+
+        var migrated = await server.MigrateAsync(folder.Migration);
+
+        Assert.Matches("catalog.view.json.* was not created: .*missing", Assert.Single(migrated.Warnings));
+    }
+
+    [Fact]
     public async Task Search_definitions_and_a_schema_are_loaded_and_a_real_view_finds_the_documents_at_once()
     {
         using var folder = new DataFolder

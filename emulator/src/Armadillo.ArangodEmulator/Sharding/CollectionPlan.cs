@@ -30,11 +30,6 @@ internal sealed record CollectionPlan(CollectionProperties Properties, IReadOnly
             throw DataError.NotEmulated("sharding strategies other than 'hash'");
         }
 
-        if (CollectionProperties.Flag(body, "isSmart", false))
-        {
-            throw DataError.NotEmulated("smart collections");
-        }
-
         PlanKeys.Check(body["schema"]);
         var satellite = like?.IsSatellite ?? (body["replicationFactor"] is null ? defaults.Satellite : WantsSatellite(body));
         var plan = new CollectionPlan(

@@ -39,6 +39,9 @@ internal sealed class ArangoProtocol : HttpWireProtocol
     protected override string FindDatabase(HttpRequestTarget target) =>
         target.Path.Split('/', StringSplitOptions.RemoveEmptyEntries) is ["_db", var name, ..] ? Uri.UnescapeDataString(name) : "_system";
 
+    protected override string? FindPathInDatabase(HttpRequestTarget target) =>
+        target.Path.Split('/', 3, StringSplitOptions.RemoveEmptyEntries) is ["_db", _, var rest] ? $"/{rest}" : null;
+
     protected override bool ReadsResponseBody(ProtocolRequest request) => request is ArangoRequest;
 
     protected override ProtocolResponse? DescribeResponse(ProtocolRequest request, int status, string? body) =>

@@ -33,6 +33,16 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
         request, Requests.Writing("orders"), ArangoErrors.WriteConflict, () => SendAsync("""PATCH _api/document/orders/1 {"n":1}"""));
 
     [Fact]
+    public Task The_path_of_a_point_needs_no_name_of_its_database() => servers.Tests.RunAsync(async () =>
+    {
+        var point = await Database.FailurePoints.SetAsync(Requests.Http("POST", "/_api/cursor"), ArangoErrors.Unavailable);
+
+        await SendAsync(Query);
+
+        Assert.Equal(1, await point.CountHitsAsync());
+    });
+
+    [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
     public Task A_lock_timeout_is_like_the_real_one() => servers.Tests.RunAsync(async () =>
     {

@@ -213,7 +213,21 @@ public sealed class RequestPointLifetimeTests
         await stub.StartAsync();
 
         await Assert.ThrowsAsync<NotSupportedException>(() => stub.Server.FailurePoints.SetAsync(_charges, Fail.Throw()));
+        await Assert.ThrowsAsync<NotSupportedException>(() => stub.Server.FailurePoints.SetAsync(_charges, Fail.SlowStatement()));
         await Assert.ThrowsAsync<NotSupportedException>(() => stub.Server.FailurePoints.SetAsync("name", Fail.Disconnect));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public async Task A_point_says_when_it_has_had_fewer_hits_than_its_count(int count, bool says)
+    {
+        await using var tests = new TestSeries<ObservedStub>(() => new());
+
+        var output = await tests.RunAsync(() => tests.Fixture.Server.FailurePoints.SetDuringAsync(
+            _charges, HttpErrors.Status(503).Times(count), async () => Assert.Equal("503", await tests.Fixture.PostAsync("/charges"))));
+
+        Assert.Equal(says, output.Contains($"was hit only 1 of {count} times", StringComparison.Ordinal));
     }
 
     private static async Task<string> FindProblemAsync<TException>(TestSeries<ObservedStub> tests, Func<ObservedStub, Task> bodyAsync)

@@ -30,6 +30,9 @@ internal static class ApplicationThreads
     /// </summary>
     public static long? CurrentRequest => Current is null ? null : _request.Value;
 
+    /// <summary>Whether an application has ever run in this process.</summary>
+    public static bool HasSeenApplication => !_threads.IsEmpty;
+
     /// <summary>No request that begins from now on has a lower number.</summary>
     public static long NextRequest => Interlocked.Read(ref _lastRequest) + 1;
 

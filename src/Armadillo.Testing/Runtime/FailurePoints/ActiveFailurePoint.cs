@@ -19,6 +19,11 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
     /// <summary>Whether it is known never to have acted. Valid once it is cleared.</summary>
     internal abstract bool WasMissed { get; }
 
+    /// <summary>Says after its name why its hits may prove less than the test means; null for no doubt. Valid once it is cleared.</summary>
+    internal virtual string? Doubt => Fail.Limit != int.MaxValue && KnownHits > 0 && KnownHits < Fail.Limit
+        ? string.Create(CultureInfo.InvariantCulture, $"was hit only {KnownHits} of {Fail.Limit} times.")
+        : null;
+
     private protected IFailurePointTarget Target { get; }
 
     /// <summary>Where it is set, for messages.</summary>
@@ -82,6 +87,8 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
 
     /// <inheritdoc/>
     public override string ToString() => $"failure point '{Name}' of {Location} ({Fail})";
+
+    internal virtual string HideSecrets(string text) => text;
 
     internal abstract Task ClearAsync(CancellationToken cancellationToken);
 

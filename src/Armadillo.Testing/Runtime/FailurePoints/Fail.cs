@@ -48,6 +48,8 @@ public sealed record Fail
 
     internal bool IsOptional { get; private init; }
 
+    internal bool ActsEveryTime => this is { Limit: int.MaxValue, Skips: 0, Probability: null };
+
     /// <summary>Throws a <c>FailPointException</c>, or an <see cref="IOException"/> if the point is an activity.</summary>
     /// <param name="message">The exception's message. The default names the point.</param>
     public static Fail Throw(string? message = null) => new(FailAction.Throw) { Text = message };
@@ -57,6 +59,17 @@ public sealed record Fail
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration, TimeSpan.Zero);
         return new(FailAction.Delay) { Duration = duration };
+    }
+
+    /// <summary>
+    /// Makes an SQL statement wait as it would for a lock. If its client times out or cancels it, it has no effect, and the connection
+    /// stays open. Otherwise it runs when the test releases it or clears the point.
+    /// </summary>
+    /// <param name="duration">The time after which it runs by itself. Default: never.</param>
+    public static Fail SlowStatement(TimeSpan? duration = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration ?? TimeSpan.MaxValue, TimeSpan.Zero, nameof(duration));
+        return new(FailAction.SlowStatement) { Duration = duration ?? TimeSpan.Zero };
     }
 
     /// <summary>Makes the point return a value on which the code can branch.</summary>
@@ -134,6 +147,7 @@ public sealed record Fail
             {
                 FailAction.Delay => string.Create(culture, $"delay by {Duration.TotalMilliseconds} ms"),
                 FailAction.LoseResponse => "lose the response",
+                FailAction.SlowStatement => "slow statement",
                 FailAction.Error => Error!.ToString(),
                 _ => Action.ToString().ToLowerInvariant(),
             },
@@ -157,4 +171,5 @@ internal enum FailAction
     Disconnect,
     LoseResponse,
     Error,
+    SlowStatement,
 }

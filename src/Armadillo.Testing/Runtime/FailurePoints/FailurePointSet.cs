@@ -49,7 +49,7 @@ public sealed class FailurePointSet
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(fail);
         cancellationToken.ThrowIfCancellationRequested();
-        if (fail.Action is FailAction.Disconnect or FailAction.LoseResponse or FailAction.Error)
+        if (fail.Action is FailAction.Disconnect or FailAction.LoseResponse or FailAction.Error or FailAction.SlowStatement)
         {
             throw new NotSupportedException(
                 $"A named point cannot have the action '{fail}'. Select requests, as in SetAsync(Requests.Writing(\"{name}\"), …).");
@@ -67,7 +67,8 @@ public sealed class FailurePointSet
     /// <param name="requests">The requests, for example <c>Requests.Writing("orders")</c>.</param>
     /// <param name="fail">
     /// An error from the kit or from <see cref="HttpErrors"/>, or one of <c>Fail.Delay</c>, <c>Pause</c>, <c>Disconnect</c>,
-    /// <c>LoseResponse</c> and <c>Crash</c>. Modes such as <c>AfterSkipping</c> count statements, of which a request may have several.
+    /// <c>SlowStatement</c>, <c>LoseResponse</c> and <c>Crash</c>. Modes such as <c>AfterSkipping</c> count statements, of which a request
+    /// may have several.
     /// </param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="InvalidOperationException">
@@ -78,13 +79,41 @@ public sealed class FailurePointSet
     [OverloadResolutionPriority(-1)]
     public Task<ActiveFailurePoint> SetAsync(Requests requests, Fail fail, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(requests);
-        ArgumentNullException.ThrowIfNull(fail);
-        cancellationToken.ThrowIfCancellationRequested();
-        var scope = _requests ?? throw new InvalidOperationException(
-            "These are the named points of the test process. Set a point at requests on their server or database, "
-            + "as in fixture[\"db\"].FailurePoints or database.FailurePoints.");
-        return Task.FromResult<ActiveFailurePoint>(scope.Set(requests, fail));
+        // Not an async method, so that the point can follow the execution context of the caller.
+        var point = SetAtRequests(requests, fail, isForOneAction: false, cancellationToken);
+        return point.Scope.PrepareAsync(point, cancellationToken);
+    }
+
+    /// <summary>
+    /// Runs an action with a failure point at its requests, including those of the HTTP requests that it sends to an application in the
+    /// test process. Background work is left alone, and the point is cleared afterwards.
+    /// </summary>
+    /// <remarks>
+    /// Other processes and some drivers do not show their callers. All their requests during the action can hit the point, and such a hit
+    /// is reported on the console.
+    /// </remarks>
+    /// <param name="requests">The requests, for example <c>Requests.Commit</c>.</param>
+    /// <param name="fail">What happens to them, as for <see cref="SetAsync(Requests, Fail, CancellationToken)"/>.</param>
+    /// <param name="action">The action. Its exception is passed on.</param>
+    /// <returns>The cleared point, which still has its hits.</returns>
+    public Task<ActiveFailurePoint> SetDuringAsync(Requests requests, Fail fail, Func<Task> action)
+    {
+        ArgumentNullException.ThrowIfNull(action);
+        return SetDuringAsync(requests, fail, _ => action());
+    }
+
+    /// <summary>Runs an action with a failure point at its requests. The action gets the point, for example to release a pause.</summary>
+    /// <inheritdoc cref="SetDuringAsync(Requests, Fail, Func{Task})"/>
+    public async Task<ActiveFailurePoint> SetDuringAsync(Requests requests, Fail fail, Func<ActiveFailurePoint, Task> action)
+    {
+        ArgumentNullException.ThrowIfNull(action);
+        var point = SetAtRequests(requests, fail, isForOneAction: true, CancellationToken.None);
+        await using (point.ConfigureAwait(false))
+        {
+            await point.Scope.PrepareAsync(point, CancellationToken.None).ConfigureAwait(true);
+            await action(point).ConfigureAwait(false);
+            return point;
+        }
     }
 
     /// <summary>Connects these points to a server that has its own. For kits.</summary>
@@ -123,6 +152,17 @@ public sealed class FailurePointSet
         Passed?.Invoke(hit);
         return _points.OfType<ApplicationFailurePoint>().Select(point => point.TryAct(hit, cancellationToken))
             .FirstOrDefault(response => response is not null) ?? Task.FromResult(TestHostClient.Continue);
+    }
+
+    private RequestFailurePoint SetAtRequests(Requests requests, Fail fail, bool isForOneAction, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(requests);
+        ArgumentNullException.ThrowIfNull(fail);
+        cancellationToken.ThrowIfCancellationRequested();
+        var scope = _requests ?? throw new InvalidOperationException(
+            "These are the named points of the test process. Set a point at requests on their server or database, "
+            + "as in fixture[\"db\"].FailurePoints or database.FailurePoints.");
+        return scope.Set(requests, fail, isForOneAction);
     }
 
     private async Task<ActiveFailurePoint> SetOnServerAsync(

@@ -18,6 +18,8 @@ internal sealed class ServerFailurePoint(string name, Fail fail, IFailurePointTa
 
     internal override bool WasMissed => _isCountFinal && _hits == 0;
 
+    internal override string? Doubt => _isCountFinal ? base.Doubt : null;
+
     private protected override int KnownHits => _hits ?? 0;
 
     public override async Task<int> CountHitsAsync(CancellationToken cancellationToken = default)

@@ -1,5 +1,7 @@
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Links;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Instances;
@@ -113,6 +115,20 @@ internal sealed class InstanceFailurePoints : IRequestTarget
             ? first
             : throw new InvalidOperationException(
                 $"No failure point can select the requests to {Name}, because {_parts.Plan.Upstream?.Obstacle ?? "it has no TCP port"}.");
+    }
+
+    public async Task PrepareAsync(ServerError error, CancellationToken cancellationToken)
+    {
+        if (_parts.Instance.Endpoint is not { } address)
+        {
+            return;
+        }
+
+        var links = RequestPoints.Links!.Callers.Endpoints.First(endpoint => endpoint.Name == Name).Targets;
+        foreach (var protocol in links.Select(link => link.Protocol).OfType<IWireProtocol>().Distinct())
+        {
+            await error.PrepareAsync(protocol, address, _parts.Instance.Access, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     public void CheckCrash()

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.Hosts;
 
 namespace Armadillo.Testing.CallSites;
@@ -21,9 +22,13 @@ internal sealed class WatchedAction
     /// <summary>Finding a line takes longer than most commands do.</summary>
     private const int MaxLocatedCommands = 200;
 
-    private readonly AsyncLocal<bool> _isCurrent = new();
+    /// <summary>Has the application whose context the action has inherited, as from a host that the test has built.</summary>
+    private readonly AsyncLocal<StrongBox<ApplicationHost?>?> _context = new();
     private long _firstRequest = long.MaxValue;
     private int _locatedCount;
+
+    /// <summary>Whether code counts as background work unless it is known to serve the action. Default: it is unknown.</summary>
+    public bool IsStrict { get; init; }
 
     /// <summary>For whom the calling code works.</summary>
     public WorkOrigin CurrentOrigin
@@ -31,13 +36,19 @@ internal sealed class WatchedAction
         get
         {
             var request = ApplicationThreads.CurrentRequest;
-            if (_isCurrent.Value || request >= Volatile.Read(ref _firstRequest))
+            if (IsStrict && request == 0 && _context.Value?.Value != ApplicationThreads.Current)
+            {
+                // The workers of an application that the action has started inherit its context.
+                return WorkOrigin.Background;
+            }
+
+            if (_context.Value is not null || request >= Volatile.Read(ref _firstRequest))
             {
                 return WorkOrigin.Watched;
             }
 
             // An earlier request may serve the action, as a WebSocket or a streamed response does.
-            return request == 0 ? WorkOrigin.Background : WorkOrigin.Unknown;
+            return request == 0 || IsStrict ? WorkOrigin.Background : WorkOrigin.Unknown;
         }
     }
 
@@ -46,10 +57,16 @@ internal sealed class WatchedAction
 
     public void CountLine() => Interlocked.Increment(ref _locatedCount);
 
-    public async Task RunAsync(Func<Task> action)
+    /// <summary>Makes the caller, and all work that it starts, the action.</summary>
+    public void Enter()
     {
         Volatile.Write(ref _firstRequest, ApplicationThreads.NextRequest);
-        _isCurrent.Value = true;
+        _context.Value = new StrongBox<ApplicationHost?>(ApplicationThreads.Current);
+    }
+
+    public async Task RunAsync(Func<Task> action)
+    {
+        Enter();
         await action().ConfigureAwait(false);
     }
 }

@@ -6,20 +6,26 @@ namespace Armadillo.Testing.Protocols;
 /// </summary>
 public sealed class ByteScanner
 {
-    /// <summary>The number of bytes that are kept of a line, a block or a message.</summary>
+    /// <summary>The number of bytes that are kept of a line, a block or a message by default.</summary>
     public const int Capacity = 64 * 1024;
+
+    private const int LongCapacity = 8 * 1024 * 1024;
 
     private byte[] _kept = new byte[256];
     private bool _isComplete;
+    private int _capacity = Capacity;
+
+    /// <summary>Whether it keeps up to 8 MiB of whatever begins from now on. Default: no.</summary>
+    public bool KeepsLongMessages { get; set; }
 
     /// <summary>The beginning of what was read last. It is valid until the next call.</summary>
-    public ReadOnlySpan<byte> Kept => _kept.AsSpan(0, (int)Math.Min(Length, Capacity));
+    public ReadOnlySpan<byte> Kept => _kept.AsSpan(0, (int)Math.Min(Length, _capacity));
 
     /// <summary>The number of bytes of what was read last, including those that were skipped.</summary>
     public long Length { get; private set; }
 
     /// <summary>Whether <see cref="Kept"/> lacks the end.</summary>
-    public bool IsTruncated => Length > Capacity;
+    public bool IsTruncated => Length > _capacity;
 
     /// <summary>Whether something has been begun, and its end has not arrived yet.</summary>
     public bool IsIncomplete => !_isComplete && Length > 0;
@@ -80,6 +86,12 @@ public sealed class ByteScanner
             _isComplete = false;
             Length = 0;
         }
+
+        if (Length == 0)
+        {
+            _capacity = KeepsLongMessages ? LongCapacity : Capacity;
+            Array.Resize(ref _kept, Math.Min(_kept.Length, Capacity));
+        }
     }
 
     private bool TakeUpTo(ref ReadOnlySpan<byte> data, long length)
@@ -91,10 +103,10 @@ public sealed class ByteScanner
     private void Take(ref ReadOnlySpan<byte> data, int count)
     {
         var start = Kept.Length;
-        var keptCount = Math.Min(count, Capacity - start);
+        var keptCount = Math.Min(count, _capacity - start);
         if (start + keptCount > _kept.Length)
         {
-            Array.Resize(ref _kept, Math.Min(Capacity, 2 * (start + keptCount)));
+            Array.Resize(ref _kept, Math.Min(_capacity, 2 * (start + keptCount)));
         }
 
         data[..keptCount].CopyTo(_kept.AsSpan(start));

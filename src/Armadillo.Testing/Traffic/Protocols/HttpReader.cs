@@ -183,6 +183,7 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         var described = protocol?.Describe(request, body is { IsKept: true } ? text : null) ?? request;
         Database = NeedsDetails ? protocol?.FindDatabase(request.HttpTarget) : null;
         described.HttpTarget = request.HttpTarget;
+        described.PathInDatabase = NeedsDetails ? protocol?.FindPathInDatabase(request.HttpTarget) : null;
         described.IdempotencyKey = _requestBody.IdempotencyKey;
         described.ExpectsInterimResponse = _requestBody.ExpectsContinue;
         described.UnreadBodyReason = _requestBody switch

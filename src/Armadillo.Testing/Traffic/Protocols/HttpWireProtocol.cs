@@ -27,4 +27,8 @@ public class HttpWireProtocol : IWireProtocol
     /// <summary>Returns the database that a request addresses, for the failure points of one database. Default: none.</summary>
     /// <param name="target">The address of the request.</param>
     protected internal virtual string? FindDatabase(HttpRequestTarget target) => null;
+
+    /// <summary>Returns the path without the part that names the database, for the selections of one database. Default: none.</summary>
+    /// <param name="target">The address of the request.</param>
+    protected internal virtual string? FindPathInDatabase(HttpRequestTarget target) => null;
 }

@@ -19,6 +19,9 @@ public abstract class ProtocolReader
     /// <summary>Whether those details include footprints and effects without rows, which a recording does not use.</summary>
     public bool NeedsFootprints { get; internal set; } = true;
 
+    /// <summary>Whether a failure point is active, which can replace a request only if it gets all of its bytes at once.</summary>
+    public bool NeedsWholeRequests { get; internal set; }
+
     /// <summary>Reads what the client has sent, up to the end of the next request.</summary>
     /// <param name="data">The bytes. The reader removes those that it has read.</param>
     /// <returns>The request; <see langword="null"/> when all bytes are read and no request has ended.</returns>

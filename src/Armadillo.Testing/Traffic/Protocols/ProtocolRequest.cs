@@ -94,7 +94,10 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// <summary>The databases that it uses besides the one that it addresses, for their recordings. Default: none.</summary>
     public IReadOnlyList<string> FurtherDatabases { get; init; } = [];
 
-    /// <summary>Whether sweeps and failure points treat it as <see cref="Passing"/>. It must have no response. Default: no.</summary>
+    /// <summary>
+    /// Whether sweeps treat it as <see cref="Passing"/>, and failure points select it only by its <see cref="RequestStatement.Roles"/>. It
+    /// must have no response. Default: no.
+    /// </summary>
     public bool IsOnlyRecorded { get; init; }
 
     /// <summary>
@@ -143,6 +146,26 @@ public class ProtocolRequest(RequestKind kind, string name)
 
     /// <summary>Whether it follows a response that <see cref="ProtocolResponse.AsksForData"/>.</summary>
     internal bool CarriesImportData { get; init; }
+
+    /// <summary>The database that it addresses; null when that is unknown.</summary>
+    internal string? Database { get; set; }
+
+    /// <summary>The path of an HTTP request without the part that names its database; null when it has no such part.</summary>
+    internal string? PathInDatabase { get; set; }
+
+    /// <summary>For SQL that ends a transaction, returns the statements that its connection has sent before, latest first.</summary>
+    internal Func<IEnumerable<RequestStatement>>? ReadEarlierStatements { get; set; }
+
+    /// <summary>Returns a request like <see cref="Passing"/> that failure points can select, such as a login.</summary>
+    /// <param name="name">What messages call it.</param>
+    /// <param name="roles">What it is to its connection.</param>
+    /// <param name="subject">The name that the roles refer to.</param>
+    public static ProtocolRequest CreatePassing(string name, StatementRoles roles, string subject) => new(RequestKind.Session, name)
+    {
+        HasResponse = false,
+        IsOnlyRecorded = true,
+        ReadStatements = () => [new RequestStatement(StatementOperation.Session) { Roles = roles, Subjects = [subject] }],
+    };
 
     /// <summary>Returns a copy whose statements are freed with it. They take several times the memory of their request.</summary>
     internal ProtocolRequest Copy()

@@ -34,6 +34,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private SqlBatch _batch = new();
 
     // The transaction as the requests show it. They may be ahead of the responses.
+    private readonly SqlHistory _history = new(hasBackslashEscapes);
     private readonly List<string> _writes = [];
     private bool _isOpen;
     private bool _hasLocks;
@@ -88,6 +89,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         // Reports keep each question mark. A value in its place may be a secret that no name gives away.
         List<Range>? positions = NeedsDetails && parameters.Count > 0 && !hasBackslashEscapes ? [] : null;
         Follow(sql, isTruncated, positions);
+        _history.Add(sql, isTruncated, parameters);
         if (NeedsDetails)
         {
             var shownText = positions is null ? sql : new SqlParameters(parameters, hasBackslashEscapes).Insert(sql ?? "?", positions);
@@ -102,6 +104,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     public void AddBoundStatements(string? sql, bool isTruncated, string? shownText)
     {
         Follow(sql, isTruncated, positions: null);
+        _history.Add(shownText ?? sql, isTruncated, parameters: []);
         if (NeedsDetails)
         {
             AddDetails(new SentText(shownText ?? sql, isTruncated, Parameters: []), JoinLines(shownText ?? "?"));
@@ -118,6 +121,8 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         var last = _sentTexts.LastOrDefault() ?? SentText.Unknown;
         SentText[] unflushed = [.. _sentTexts.Skip(_flushedCount)];
         _flushedCount = _sentTexts.Count;
+        var readEarlier = _batch.EndCount > 0 ? _history.ReadLater() : null;
+        _history.EndRequest();
         return new ProtocolRequest(RequestKind.Write, name)
         {
             Text = last.Sql is null ? "?" : _lastShownText,
@@ -126,6 +131,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             IsDeferred = true,
             ReadStatements = ReadLater([last]),
             ReadNewStatements = ReadLater(unflushed),
+            ReadEarlierStatements = readEarlier,
         };
     }
 
@@ -160,7 +166,14 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             SqlEntries = _batch.Footprint.Effects.Entries.ToArray(),
             ReadStatements = ReadLater([.. _sentTexts]),
             ReadNewStatements = _flushedCount == 0 ? null : ReadLater([.. _sentTexts.Skip(_flushedCount)]),
+            ReadEarlierStatements = _batch.EndCount > 0 ? _history.ReadLater() : null,
         };
+        _history.EndRequest();
+        if (!_isOpen && IsAutocommit)
+        {
+            _history.Clear();
+        }
+
         _unansweredCount++;
         _batch = new SqlBatch();
         _names.Clear();
@@ -253,6 +266,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             _isOpen = isInTransaction;
             if (!isInTransaction)
             {
+                _history.Clear();
                 _writes.Clear();
                 _hasLocks = false;
                 _transactionFootprint = new SqlFootprint();
@@ -318,6 +332,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             AddFootprint(statement, tokens);
             AddImplicitCommit(statement, tokens);
             Add(statement);
+            _history.OnStatement(statement);
             _batch.ReturnsChangedRows |= statement.Operation == StatementOperation.Write && ReturnsChangedRows(tokens);
             Append(_pattern, GetPattern(tokens));
         }
@@ -557,6 +572,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         {
             var copy = (SqlRequest)Copy();
             copy.Batch = _noBatch;
+            copy.ReadEarlierStatements = null;
             return copy;
         }
     }

@@ -23,6 +23,7 @@ internal sealed class RecordingReader(SecretMask secrets)
     private readonly TransactionNumbers _transactions = new();
     private readonly List<SentRequest> _entries = [];
     private readonly SortedSet<string> _unattributedServers = new(StringComparer.Ordinal);
+    private readonly Dictionary<int, List<SentRequest>> _entriesByTransaction = [];
     private int _backgroundCount;
 
     /// <param name="requests">The requests, with their final origins.</param>
@@ -98,7 +99,7 @@ internal sealed class RecordingReader(SecretMask secrets)
         foreach (var (position, index) in parsed.Indexes.Index())
         {
             var isWanted = kept.HitIndexes is null || parsed.IsOneCall || kept.HitIndexes.Contains(index);
-            if (isWanted && statements[position].Operation != StatementOperation.Session)
+            if (isWanted && (statements[position].Operation != StatementOperation.Session || kept.HitIndexes is not null))
             {
                 AddEntry(kept, parsed, position, outcome, _transactions.GetNumber(transactions[position]));
             }
@@ -116,17 +117,25 @@ internal sealed class RecordingReader(SecretMask secrets)
         // A call to a stub has no tables, and so hides none.
         var isStub = parsed.IsOneCall && observed.Database is null;
         var shape = _shapes.Get(parsed.Request, statement, observed.Database);
+        List<SentRequest>? siblings = null;
+        if (transaction is { } number && !_entriesByTransaction.TryGetValue(number, out siblings))
+        {
+            siblings = _entriesByTransaction[number] = [];
+        }
+
         _entries.Add(new SentRequest(observed.Server, isBatch ? parsed.Request : observed.Request, index, keepsStatements: isBatch)
         {
             Shape = parsed.IsCut(index) ? shape with { Text = shape.Text + SecretMask.CutMark } : shape,
             Outcome = WithMeaningfulCount(outcome.Outcomes[position], statement),
             Transaction = transaction,
+            TransactionEntries = siblings ?? (IReadOnlyList<SentRequest>)[],
             Duration = isAnswered ? Stopwatch.GetElapsedTime(observed.ArrivalTimestamp, outcome.Answered.ResponseTimestamp) : null,
             Site = sender.Site,
             CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction,
             IsOpaque = parsed.IsCut(index)
                 || (statement is { Operation: StatementOperation.Unknown, ControlsTransaction: false } && !isStub),
         });
+        siblings?.Add(_entries[^1]);
         if (sender.Origin == WorkOrigin.Unknown)
         {
             _unattributedServers.Add(observed.Server);

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Globalization;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.Recordings;
@@ -37,9 +38,9 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     public RequestRecording Where(Requests requests)
     {
         ArgumentNullException.ThrowIfNull(requests);
-        ThrowIfQualified(requests);
+        ThrowIfUndecidable(requests);
         var selected = Entries.FindAll(entry => entry.IsSelectedBy(requests));
-        if (selected.Count == 0 && Entries.FindAll(entry => entry.IsOpaque && entry.MightBeSelectedBy(requests)) is [_, ..] opaque)
+        if (selected.Count == 0 && Entries.FindAll(entry => entry.MightBeSelectedBy(requests)) is [_, ..] opaque)
         {
             throw new InvalidOperationException(Describe($"The recording cannot show that there were no {requests}:", opaque, requests));
         }
@@ -103,18 +104,23 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
             return Entries;
         }
 
-        ThrowIfQualified(requests);
+        ThrowIfUndecidable(requests);
         return Entries.FindAll(entry => entry.MightBeSelectedBy(requests));
     }
 
-    /// <summary>Such a name selects no table, so an assertion about it could never fail. A key may have a dot, though.</summary>
-    private void ThrowIfQualified(Requests requests)
+    /// <summary>An assertion about a selection that cannot match could never fail.</summary>
+    private void ThrowIfUndecidable(Requests requests)
     {
+        if ((requests.NamedRoles & ~StatementRoles.Acknowledgement) != 0)
+        {
+            throw new ArgumentException($"A recording does not list {requests}. Only a failure point can select them.", nameof(requests));
+        }
+
         if (requests.Unqualified is { } plain
             && Entries.Exists(entry => entry.Statement.IsSql && entry.IsSelectedBy(plain))
             && !Entries.Exists(entry => entry.IsSelectedBy(requests)))
         {
-            throw new ArgumentException($"Name a table without its schema and quotes: '{plain}', not '{requests}'.", nameof(requests));
+            throw new ArgumentException($"No statement names that schema. Select '{plain}', not '{requests}'.", nameof(requests));
         }
     }
 

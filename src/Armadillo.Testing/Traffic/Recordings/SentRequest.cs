@@ -69,6 +69,9 @@ public sealed class SentRequest
     /// <summary>Whether only the server knows what it reads and writes, as for a procedure.</summary>
     internal bool IsOpaque { get; init; }
 
+    /// <summary>The entries of its transaction, including itself.</summary>
+    internal IReadOnlyList<SentRequest> TransactionEntries { get; init; } = [];
+
     private ProtocolRequest Request => _keepsStatements ? _request : _request.Copy();
 
     /// <summary>Returns a line that is the same in every run, for example <c>db: DELETE FROM orders WHERE id = ? [1 row]</c>.</summary>
@@ -84,9 +87,11 @@ public sealed class SentRequest
         return DescribeOutcome() is { } outcome ? $"{line} [{outcome}]" : line.ToString();
     }
 
-    internal bool IsSelectedBy(Requests requests) => Matches(requests.Selects);
+    internal bool IsSelectedBy(Requests requests) => Matches(requests.Selects)
+        && requests.TransactionConditions.All(condition => TransactionEntries.Any(entry => entry.IsSelectedBy(condition)));
 
-    internal bool MightBeSelectedBy(Requests requests) => IsOpaque ? Matches(requests.MightSelectOpaque) : IsSelectedBy(requests);
+    internal bool MightBeSelectedBy(Requests requests) => Matches(IsOpaque ? requests.MightSelectOpaque : requests.Selects)
+        && requests.TransactionConditions.All(condition => TransactionEntries.Any(entry => entry.MightBeSelectedBy(condition)));
 
     private bool Matches(Func<ProtocolRequest, RequestStatement, bool> matches)
     {

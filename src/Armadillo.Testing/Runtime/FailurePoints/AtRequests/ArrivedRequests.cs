@@ -23,6 +23,7 @@ internal sealed class ArrivedRequests
     private int _unlistedCount;
     private volatile bool _hasAny;
     private volatile bool _hasSql;
+    private volatile string? _routine;
 
     /// <summary>Whether requests have arrived for other databases than the point's.</summary>
     public bool HasOtherDatabases { get; set; }
@@ -53,7 +54,7 @@ internal sealed class ArrivedRequests
     public void AddUnselected(ProtocolRequest request, List<int> selected)
     {
         _hasAny = true;
-        if (DriverQueries.Include(request))
+        if (request.IsOnlyRecorded || DriverQueries.Include(request))
         {
             return;
         }
@@ -61,6 +62,7 @@ internal sealed class ArrivedRequests
         foreach (var (index, statement) in request.NewStatements.Index())
         {
             _hasSql |= statement.IsSql;
+            _routine = statement.Routine ?? _routine;
             if (statement.Operation != StatementOperation.Session && selected.BinarySearch(index) < 0)
             {
                 var remark = request.UnreadBodyReason is { } reason ? $": its body was not read, because {reason}" : "";
@@ -100,7 +102,23 @@ internal sealed class ArrivedRequests
 
             if (selection.HasQualifiedName && _hasSql)
             {
-                text.Append(" Name a table without its schema and quotes.");
+                text.Append(" If the statements do not name that schema, leave it out of the selection too.");
+            }
+
+            if (selection.NamesData && _routine is { } routine)
+            {
+                text.Append(CultureInfo.InvariantCulture, $" Only the server knows the tables of a routine such as {routine}. ")
+                    .Append("Select its call by its name, with Requests.Containing.");
+            }
+
+            if (selection.TransactionConditions.Count > 0 && !hasSelected)
+            {
+                text.Append(" A single statement often commits by itself, without a COMMIT. Select such a write directly.");
+            }
+
+            if (selection.NamedRoles.HasFlag(StatementRoles.Login) && !hasSelected)
+            {
+                text.Append(" Only a new connection logs in, so clear the driver's pool, or reset the open connections.");
             }
 
             if (_requests.Keys.Any(line => line.StartsWith("XA ", StringComparison.Ordinal)))
@@ -151,7 +169,7 @@ internal sealed class ArrivedRequests
 
     private string ExplainSilence() => (_hasAny, HasOtherDatabases) switch
     {
-        (true, _) => "Only requests that it cannot select have arrived, such as pings, SET, PREPARE and the reads of a queue.",
+        (true, _) => "Only requests that it cannot select have arrived, such as logins, pings, SET, PREPARE and the reads of a queue.",
         (_, true) => "Only requests for other databases have arrived.",
         _ => "No request has arrived. The code under test must use the connection string, Address, HttpClient or ClientEndpoint, "
             + "because Endpoint and the library's own requests go around the link.",

@@ -13,7 +13,6 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     private static readonly TimeSpan _predicateTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
-    private readonly List<HeldRequest> _held = [];
     private readonly List<Task> _crashes = [];
 
     /// <summary>The process of each server to which the point applies. A server that had none gets its next one.</summary>
@@ -22,6 +21,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     private readonly TaskCompletionSource<Exception> _problem = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PredicateThread _predicateThread = new();
     private volatile KeptRequests _hits = CreateHitList();
+    private volatile PointSelection _selection = new(requests, fail);
     private volatile bool _isOn;
 
     public RequestScope Scope => scope;
@@ -33,6 +33,11 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
     /// <summary>Whether a fixture or a set-up has set it for each of its tests.</summary>
     public bool IsHeld { get; set; }
+
+    /// <summary>Null for a point that no test has set, and that has no action of its own.</summary>
+    public PointCallers? Callers { get; set; }
+
+    public HeldRequests Waiting { get; } = new(scope.Servers[0].RequestPoints.Links!);
 
     /// <summary>Starts anew for each test that a held point is turned on for.</summary>
     public HitCounter Counter { get; private set; } = new(fail);
@@ -49,6 +54,8 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
     internal override bool WasMissed => Counter.Hits == 0 && Problem is null;
 
+    internal override string? Doubt => (Counter.Hits > 0 ? Callers?.Doubt : null) ?? base.Doubt;
+
     private protected override int KnownHits => Counter.Hits;
 
     private protected override string Location => scope.ToString();
@@ -63,6 +70,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         {
             (Counter, Arrivals, HasInterruptedInstance) = (new HitCounter(Fail), new ArrivedRequests(), false);
             _hits = CreateHitList();
+            _selection = new PointSelection(requests, Fail);
             foreach (var server in scope.Servers)
             {
                 _runs[server] = server.CurrentRun;
@@ -107,9 +115,10 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
             return [];
         }
 
+        Callers?.Note(exchange);
         if (scope.Database is not null && exchange.Database != scope.Database)
         {
-            Arrivals.HasOtherDatabases = true;
+            Arrivals.HasOtherDatabases |= !exchange.Sent.IsOnlyRecorded;
             return [];
         }
 
@@ -119,33 +128,26 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
             return [];
         }
 
-        var selected = requests.RunsUserCode ? SelectGuarded(exchange) : requests.Select(exchange.Request);
-        Arrivals.AddUnselected(exchange.Request, selected);
+        var selected = requests.RunsUserCode ? SelectGuarded(exchange) : _selection.Select(exchange.Sent);
+        Arrivals.AddUnselected(exchange.Sent, selected);
         return selected;
     }
 
     public void CountHit(WireExchange exchange, int index, HitCounter counter)
     {
-        GetServer(exchange).Note($"failure point '{Name}' hit by {ArrivedRequests.Describe(exchange.Request, index)}: {Fail}");
+        GetServer(exchange).Note($"failure point '{Name}' hit by {ArrivedRequests.Describe(exchange.Sent, index)}: {Fail}");
         _hits.AddHit(exchange.Observed!, index);
+        Callers?.CountHit(exchange);
         counter.Count();
-    }
-
-    public void Hold(WireExchange exchange)
-    {
-        lock (_lock)
-        {
-            var timer = Fail.Action == FailAction.Delay ? Links.PostAfter(Fail.Duration, () => EndDelay(exchange)) : null;
-            _held.Add(new HeldRequest(exchange, timer));
-        }
     }
 
     public void Crash(WireExchange exchange, int index, HitCounter counter)
     {
         var server = GetServer(exchange);
-        var request = ArrivedRequests.Describe(exchange.Request, index);
+        var request = ArrivedRequests.Describe(exchange.Sent, index);
         server.Note($"failure point '{Name}' hit by {request}: {Fail}");
         _hits.AddHit(exchange.Observed!, index);
+        Callers?.CountHit(exchange);
         lock (_lock)
         {
             _crashes.Add(Task.Run(CrashAsync, CancellationToken.None));
@@ -170,10 +172,10 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     /// <summary>Makes the test fail, because the point could not act on a request. It selects nothing from then on.</summary>
     public void Refuse(WireExchange exchange, Exception cause)
     {
-        var message = $"The {this} cannot be applied to {exchange.Request.Name}, because {cause.Message.TrimEnd('.')}.";
+        var message = $"The {this} cannot be applied to {exchange.Sent.Name}, because {cause.Message.TrimEnd('.')}.";
         Report(cause is NotSupportedException
             ? new NotSupportedException(HideSecrets(message))
-            : new InvalidOperationException(HideSecrets($"The {this} failed at {exchange.Request.Name}: {cause.GetFirstLine()}"), cause));
+            : new InvalidOperationException(HideSecrets($"The {this} failed at {exchange.Sent.Name}: {cause.GetFirstLine()}"), cause));
     }
 
     public override async Task<int> CountHitsAsync(CancellationToken cancellationToken = default)
@@ -197,12 +199,12 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
     public override void ReleaseOne()
     {
-        var first = Take(count: 1).FirstOrDefault()
+        var first = Waiting.Take(count: 1).FirstOrDefault()
             ?? throw new InvalidOperationException($"The {this} holds no request. Wait for a hit first.");
         Links.Post(first.EndPause);
     }
 
-    public override void Release() => Take(int.MaxValue).ForEach(exchange => Links.Post(exchange.EndPause));
+    public override void Release() => Waiting.Take(int.MaxValue).ForEach(exchange => Links.Post(exchange.EndPause));
 
     Task<bool> IHeldFailurePoint.ConfirmAsync(CancellationToken cancellationToken) => Task.FromResult(true);
 
@@ -223,6 +225,8 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
         return TurnOffAsync(static exchange => exchange.EndPause());
     }
+
+    internal override string HideSecrets(string text) => scope.Servers[0].Secrets.Apply(text);
 
     internal override string ExplainMiss()
     {
@@ -248,10 +252,11 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         if (Interlocked.Exchange(ref _isOn, false))
         {
             Note("cleared");
+            Callers?.Dispose();
         }
 
         // On the loop, so that a request which it is just deciding about is not left behind.
-        Links.Post(() => Take(int.MaxValue).ForEach(endHeld));
+        Links.Post(() => Waiting.Take(int.MaxValue).ForEach(endHeld));
         Registry.Publish();
         _predicateThread.Stop();
         await CountHitsAsync(CancellationToken.None).ConfigureAwait(false);
@@ -260,7 +265,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     /// <summary>Runs the test's predicate on another thread, so that one which never returns does not stop all links for good.</summary>
     private List<int> SelectGuarded(WireExchange exchange)
     {
-        var selection = _predicateThread.RunAsync(() => requests.Select(exchange.Request));
+        var selection = _predicateThread.RunAsync(() => _selection.Select(exchange.Sent));
         try
         {
             if (selection.Wait(Debugger.IsAttached ? Timeout.InfiniteTimeSpan : _predicateTimeout))
@@ -287,30 +292,6 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         }
     }
 
-    private void EndDelay(WireExchange exchange)
-    {
-        lock (_lock)
-        {
-            if (_held.RemoveAll(held => held.Exchange == exchange) == 0)
-            {
-                return;
-            }
-        }
-
-        exchange.EndPause();
-    }
-
-    private List<WireExchange> Take(int count)
-    {
-        lock (_lock)
-        {
-            var taken = _held.Take(count).ToList();
-            _held.RemoveRange(0, taken.Count);
-            taken.ForEach(held => held.Timer?.Dispose());
-            return taken.ConvertAll(held => held.Exchange);
-        }
-    }
-
     private void Report(Exception problem)
     {
         if (_problem.TrySetResult(problem))
@@ -328,8 +309,4 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     }
 
     private IRequestTarget GetServer(WireExchange exchange) => scope.FindServer(exchange.Connection.Target)!;
-
-    private string HideSecrets(string text) => scope.Servers[0].Secrets.Apply(text);
-
-    private sealed record HeldRequest(WireExchange Exchange, IDisposable? Timer);
 }

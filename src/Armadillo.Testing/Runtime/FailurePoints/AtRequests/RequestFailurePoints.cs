@@ -29,6 +29,14 @@ internal sealed class RequestFailurePoints(Func<TopologyLinks?> getLinks) : IReq
 
     public Func<Interference?>? Intercept(WireExchange exchange)
     {
+        foreach (var point in _points.Where(point => point.Fail.Action == FailAction.SlowStatement))
+        {
+            if (point.Waiting.Cancel(exchange) is { } substitute)
+            {
+                return () => new Interference.Error(substitute, static _ => { });
+            }
+        }
+
         var selected = new List<SelectedStatement>();
         foreach (var point in _points)
         {

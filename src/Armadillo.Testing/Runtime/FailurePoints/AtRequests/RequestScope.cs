@@ -1,4 +1,6 @@
 using Armadillo.Testing.Links;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Secrets;
 
@@ -11,6 +13,8 @@ namespace Armadillo.Testing.FailurePoints;
 /// <param name="database">The database; null for all.</param>
 internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string? database)
 {
+    private static readonly TimeSpan _preparationTimeout = TimeSpan.FromSeconds(5);
+
     public IReadOnlyList<IRequestTarget> Servers => servers;
 
     public string? Database => database;
@@ -22,7 +26,10 @@ internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string
         servers.FirstOrDefault(server => server.Name == target.Server && (target.Protocol is not null || !server.HasProtocol));
 
     /// <summary>Sets a point for the test, the set-up or the fixture that is calling.</summary>
-    public RequestFailurePoint Set(Requests requests, Fail fail)
+    /// <param name="requests">The selection.</param>
+    /// <param name="fail">The action.</param>
+    /// <param name="isForOneAction">Whether it applies only to what the calling code sends from now on.</param>
+    public RequestFailurePoint Set(Requests requests, Fail fail, bool isForOneAction)
     {
         if (servers.Count == 0)
         {
@@ -33,7 +40,7 @@ internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string
         {
             throw new NotSupportedException(
                 $"Fail.{fail.Action} is for named points. At a request, use an error from the server's kit or from {nameof(HttpErrors)}, "
-                + "or Fail.Delay, Pause, Disconnect, LoseResponse or Crash.");
+                + "or Fail.Delay, Pause, SlowStatement, Disconnect, LoseResponse or Crash.");
         }
 
         foreach (var server in servers)
@@ -42,8 +49,8 @@ internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string
         }
 
         var registry = servers[0].RequestPoints;
-        var point = new RequestFailurePoint(requests, fail, this);
-        point.IsHeld = registry.Owners?.TryHold(point) == true;
+        var point = new RequestFailurePoint(database is null ? requests.ForWholeServer : requests, fail, this);
+        point.IsHeld = !isForOneAction && registry.Owners?.TryHold(point) == true;
         if (!point.IsHeld && LocalFailurePoints.Current is { RunningTest: { } test } caller)
         {
             point.Test = test;
@@ -55,8 +62,38 @@ internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string
             servers[0].CheckAccess();
         }
 
+        if (isForOneAction || point.Test is not null)
+        {
+            point.Callers = new PointCallers([.. servers.Select(server => server.GetLink())], isForOneAction);
+        }
+
         registry.Add(point);
         point.TurnOn();
+        return point;
+    }
+
+    /// <summary>Lets the error of a point ask the servers what it needs to know.</summary>
+    /// <returns>The point.</returns>
+    public async Task<ActiveFailurePoint> PrepareAsync(RequestFailurePoint point, CancellationToken cancellationToken)
+    {
+        if (point.Fail.Error is not { } error)
+        {
+            return point;
+        }
+
+        foreach (var server in servers.Where(server => !server.IsSuspended))
+        {
+            using var limit = server.GetDeadline(_preparationTimeout).CreateTokenSource(cancellationToken);
+            try
+            {
+                await server.PrepareAsync(error, limit.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                server.Note($"the server has not said in time which requests it refuses with '{error}'");
+            }
+        }
+
         return point;
     }
 
@@ -74,6 +111,18 @@ internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string
             var advice = link.Protocol is null ? " If it is one, set the Protocol of its spec." : "";
             throw new NotSupportedException(
                 $"'{error}' is an error of {error.ServerKind}, and {server.Name} is not known to be such a server.{advice}");
+        }
+
+        if (fail.Action == FailAction.SlowStatement && link.Protocol is not ICancellingProtocol)
+        {
+            throw new NotSupportedException(
+                $"The clients of {server.Name} cannot cancel a statement, so a slow one still takes effect. Use Fail.Delay or Fail.Pause.");
+        }
+
+        if (database is not null && fail.Error?.RefusedRoles.HasFlag(StatementRoles.Authentication) == true)
+        {
+            throw new NotSupportedException(
+                $"{server.Name} sends '{fail.Error}' before a client names its database. Set the point on the server's instance.");
         }
 
         if (fail.Action == FailAction.Crash)
@@ -105,6 +154,9 @@ internal interface IRequestTarget : IFailurePointTarget
     /// <summary>Returns a link to its first port.</summary>
     /// <exception cref="InvalidOperationException">It has none whose connections are observed.</exception>
     LinkTarget GetLink();
+
+    /// <summary>Calls <see cref="ServerError.PrepareAsync"/> for the protocols of its links.</summary>
+    Task PrepareAsync(ServerError error, CancellationToken cancellationToken);
 
     /// <summary>Throws unless the library can kill it.</summary>
     void CheckCrash();

@@ -12,10 +12,18 @@ namespace Armadillo.Testing.FailurePoints;
 internal sealed class SelectedRequest(WireExchange exchange, List<SelectedStatement> remaining)
 {
     private int _position;
+    private SelectedStatement _lastHeld;
+
+    private ServerError CancellationError => ((ICancellingProtocol)exchange.Connection.Target.Protocol!).CancellationError;
 
     /// <returns>Null when the request passes.</returns>
     public Interference? Decide()
     {
+        if (exchange.IsCancelled)
+        {
+            return Cancel(_lastHeld.Point, _lastHeld.Index);
+        }
+
         while (_position < remaining.Count)
         {
             var (index, point) = remaining[_position++];
@@ -40,6 +48,17 @@ internal sealed class SelectedRequest(WireExchange exchange, List<SelectedStatem
 
     private Interference? Decide(RequestFailurePoint point, int index)
     {
+        if (IsIgnored(point, index, point.Callers?.FindReasonToIgnore(exchange, exchange.Sent.NewStatements[index])))
+        {
+            return null;
+        }
+
+        if (point.Fail.Action == FailAction.SlowStatement
+            && IsIgnored(point, index, CancellationError.FindReasonToIgnore(CreateSite([index]))))
+        {
+            return null;
+        }
+
         if (point.Fail.Error is { } error)
         {
             return Inject(point, error, index);
@@ -64,7 +83,8 @@ internal sealed class SelectedRequest(WireExchange exchange, List<SelectedStatem
                 point.Crash(exchange, index, counter);
                 return new Interference.Pause();
             default:
-                point.Hold(exchange);
+                _lastHeld = new SelectedStatement(index, point);
+                point.Waiting.Add(exchange, point.Fail.Duration);
                 point.CountHit(exchange, index, counter);
                 return new Interference.Pause();
         }
@@ -78,36 +98,71 @@ internal sealed class SelectedRequest(WireExchange exchange, List<SelectedStatem
             return null;
         }
 
-        if (exchange.WasBegun)
-        {
-            throw new NotSupportedException("the server has got its beginning, because it has over 8 MiB or its client paused for 1 s");
-        }
-
+        ThrowIfBegun();
         List<int> indexes = [first];
         if (error.FailsStatementsSeparately(CreateSite(indexes)))
         {
             indexes.AddRange(TakeStatementsOf(point).Where(TryClaim));
         }
 
-        var injection = error.Inject(CreateSite(indexes));
+        var injection = error.Inject(CreateSite(indexes) with { LaterIndexes = TakeStatementsOf(point) });
         return new Interference.Error(injection, failure =>
         {
-            End(point, counter, indexes, injection.WasInjected);
-            if ((failure ?? (injection.Problem is { } problem ? new NotSupportedException(problem) : null)) is { } reason)
+            if (injection.WasAllowed)
             {
-                point.Refuse(exchange, reason);
+                counter.Withdraw();
+                point.Arrivals.AddIgnored(exchange.Sent, first, $"the server has not refused it with '{error}'");
             }
+            else
+            {
+                End(point, counter, injection.RefusedIndex is { } refused ? [refused] : indexes, injection.WasInjected);
+            }
+
+            ReportProblem(point, injection, failure);
         });
 
-        bool TryClaim(int index)
-        {
-            if (error.FindReasonToIgnore(CreateSite([index])) is not { } reason)
-            {
-                return counter.TryClaim();
-            }
+        bool TryClaim(int index) => !IsIgnored(point, index, error.FindReasonToIgnore(CreateSite([index]))) && counter.TryClaim();
+    }
 
-            point.Arrivals.AddIgnored(exchange.Request, index, reason);
-            return false;
+    /// <summary>Ends a slow statement as the server does when its client cancels it.</summary>
+    private Interference Cancel(RequestFailurePoint point, int index)
+    {
+        try
+        {
+            ThrowIfBegun();
+            var injection = CancellationError.Inject(CreateSite([index]));
+            return new Interference.Error(injection, failure => ReportProblem(point, injection, failure));
+        }
+        catch (Exception e)
+        {
+            point.Refuse(exchange, e);
+            return new Interference.Disconnect();
+        }
+    }
+
+    private void ThrowIfBegun()
+    {
+        if (exchange.WasBegun)
+        {
+            throw new NotSupportedException("the server has got its beginning, because it has over 8 MiB or its client paused for 1 s");
+        }
+    }
+
+    private bool IsIgnored(RequestFailurePoint point, int index, string? reason)
+    {
+        if (reason is not null)
+        {
+            point.Arrivals.AddIgnored(exchange.Sent, index, reason);
+        }
+
+        return reason is not null;
+    }
+
+    private void ReportProblem(RequestFailurePoint point, ErrorInjection injection, Exception? failure)
+    {
+        if ((failure ?? (injection.Problem is { } problem ? new NotSupportedException(problem) : null)) is { } reason)
+        {
+            point.Refuse(exchange, reason);
         }
     }
 
@@ -122,12 +177,12 @@ internal sealed class SelectedRequest(WireExchange exchange, List<SelectedStatem
             else
             {
                 counter.Withdraw();
-                point.Arrivals.AddIgnored(exchange.Request, index, "its request had failed by itself before");
+                point.Arrivals.AddIgnored(exchange.Sent, index, "its request had failed by itself before, or changed nothing");
             }
         }
     }
 
-    private ErrorSite CreateSite(List<int> indexes) => new(exchange.Connection.Reader, exchange.Request, exchange.RequestBytes, indexes);
+    private ErrorSite CreateSite(List<int> indexes) => new(exchange.Connection.Reader, exchange.Sent, exchange.RequestBytes, indexes);
 
     /// <summary>Removes the later statements that a point has selected, because it acts on a request only once.</summary>
     private List<int> TakeStatementsOf(RequestFailurePoint point)

@@ -173,7 +173,7 @@ public sealed class TestScope
         var end = new TestEnd(outcome, failure);
         var points = _failurePoints.Set.Points;
         await _failurePoints.Set.RemoveAsync(points, CancellationToken.None).ConfigureAwait(false);
-        FailurePointResults.Report(points, end);
+        FailurePointResults.Report(points, end, _run);
         _failurePoints.RunningTest = null;
         await Task.WhenAll(_failurePoints.RequestPoints.Select(point => point.StopAsync())).ConfigureAwait(false);
         if (_assemblyRun.SuiteSweep is { } sweep)

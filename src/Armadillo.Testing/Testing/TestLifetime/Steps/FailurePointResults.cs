@@ -1,4 +1,5 @@
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
@@ -32,18 +33,39 @@ internal sealed class FailurePointResults(TopologyLease lease) : RestoringStep
                 .ConfigureAwait(false);
             if (lease.Crash is null)
             {
-                Report(points, end);
+                Report(points, end, lease.Run);
             }
         }
     }
 
     /// <summary>A test that has failed or was skipped may not have got as far as its points.</summary>
-    public static void Report(IEnumerable<ActiveFailurePoint> points, TestEnd end)
+    public static void Report(IReadOnlyList<ActiveFailurePoint> points, TestEnd end, ITestRun run)
     {
         if (end.Outcome == TestOutcome.Passed)
         {
             points.Where(point => point is { WasMissed: true, Fail.IsOptional: false }).ToList()
                 .ForEach(point => end.Problems.Add(new FailurePointNotHitException(point)));
+        }
+
+        foreach (var point in points)
+        {
+            ReportDoubt(point, end, run);
+        }
+    }
+
+    /// <summary>Runners hide the output of a test that has passed, so its warning also goes to the console.</summary>
+    public static void ReportDoubt(ActiveFailurePoint point, TestEnd end, ITestRun run)
+    {
+        if (point is not { Fail.IsOptional: false, Doubt: { } doubt })
+        {
+            return;
+        }
+
+        var text = point.HideSecrets($"The {point} {doubt}");
+        run.WriteOutput(text);
+        if (end.Outcome == TestOutcome.Passed)
+        {
+            ConsoleLine.WriteAlways($"[armadillo] warning: {run.Test}: {text}");
         }
     }
 

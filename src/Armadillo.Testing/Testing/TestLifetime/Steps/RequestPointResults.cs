@@ -52,6 +52,11 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
                 // The hit may be that of the test's own check, while the code under test has gone around the point.
                 run.WriteOutput($"The {point} was hit. {advice}");
             }
+
+            if (!point.IsHeld)
+            {
+                FailurePointResults.ReportDoubt(point, end, run);
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.Links;
 
@@ -124,9 +125,9 @@ internal sealed class ConnectionTap
             _interference.OnServerEnded();
             _responses.AbandonUnanswered();
         }
-        else if (direction == LinkDirections.Responses && _interference.IsRewriting)
+        else if (direction == LinkDirections.Responses)
         {
-            ReadRewritten(data);
+            ReadFromServer(data);
         }
         else
         {
@@ -193,11 +194,35 @@ internal sealed class ConnectionTap
     private void UpdateReader()
     {
         var hadDetails = Reader.NeedsDetails;
-        Reader.NeedsFootprints = Gate is not null || _requests.Interceptor is not null;
+        Reader.NeedsWholeRequests = _requests.Interceptor is not null;
+        Reader.NeedsFootprints = Gate is not null || Reader.NeedsWholeRequests;
         Reader.NeedsDetails = Reader.NeedsFootprints || Observation.HasObservers;
         if (!hadDetails && Reader.NeedsDetails)
         {
             Observation.Restart(_requests.IsWithinRequest);
+        }
+    }
+
+    private void ReadFromServer(ReadOnlySpan<byte> data)
+    {
+        try
+        {
+            data = Reader is IFailurePointReader { AmendsTraffic: true } reader ? reader.AmendResponse(data) : data;
+        }
+        catch (Exception)
+        {
+            // A defect of a kit must not end the thread of all links.
+            _interference.Ending = ConnectionEnding.Reset;
+            return;
+        }
+
+        if (_interference.IsRewriting)
+        {
+            ReadRewritten(data);
+        }
+        else
+        {
+            Read(LinkDirections.Responses, data);
         }
     }
 

@@ -34,7 +34,9 @@ internal sealed class TapRequests(ConnectionTap tap, TapInterference interferenc
 
     public bool WantsData => !Output.HasEnded && _requestBytes < MaxHeldBytes;
 
-    private int MaxHeldBytes => Interceptor is null ? LinkPipe.Capacity : MaxInterceptedBytes + LinkPipe.Capacity;
+    private int MaxHeldBytes => MayReplaceRequests ? MaxInterceptedBytes + LinkPipe.Capacity : LinkPipe.Capacity;
+
+    private bool MayReplaceRequests => Interceptor is not null || tap.Reader is IFailurePointReader { AmendsTraffic: true };
 
     public void SetInterceptor(IRequestInterceptor? interceptor)
     {
@@ -120,7 +122,7 @@ internal sealed class TapRequests(ConnectionTap tap, TapInterference interferenc
             return true;
         }
 
-        var mayBeIntercepted = Interceptor is not null && !tap.IsPauseOver && !_isRequestBegun
+        var mayBeIntercepted = MayReplaceRequests && !tap.IsPauseOver && !_isRequestBegun
             && _incompleteRequest.WrittenCount < MaxInterceptedBytes;
         if (!Output.HasEnded && (mayBeIntercepted || tap.WaitsForRest(_incompleteRequest)))
         {
@@ -165,10 +167,16 @@ internal sealed class TapRequests(ConnectionTap tap, TapInterference interferenc
         var exchange = new WireExchange(tap, request, _incompleteRequest.WrittenSpan.ToArray())
         {
             IsIndependent = request.IsIndependent && !_isRequestBegun,
+            Sent = sent,
             WasBegun = _isRequestBegun,
             Database = (tap.Reader as IFailurePointReader)?.Database,
-            Interceptor = _predatesInterceptor || request == ProtocolRequest.Passing ? null : Interceptor,
+            Interceptor = _predatesInterceptor || sent == ProtocolRequest.Passing ? null : Interceptor,
         };
+        if (sent != ProtocolRequest.Passing)
+        {
+            sent.Database = exchange.Database;
+        }
+
         tap.Observation.OnRequest(exchange, sent, _size);
         _incompleteRequest.ResetWrittenCount();
         (_isRequestBegun, _predatesInterceptor, _size) = (false, false, 0);
@@ -196,7 +204,7 @@ internal sealed class TapRequests(ConnectionTap tap, TapInterference interferenc
         }
 
         return tap.Reader is IFailurePointReader own && !exchange.WasBegun
-            ? own.Amend(exchange.Request, exchange.RequestBytes)
+            ? own.Amend(exchange.Sent, exchange.RequestBytes)
             : exchange.RequestBytes;
     }
 

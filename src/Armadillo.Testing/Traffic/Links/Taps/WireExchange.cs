@@ -46,6 +46,9 @@ internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest req
 
     public ProtocolRequest Request => request;
 
+    /// <summary>The request as failure points see it, even if a gate sees <see cref="ProtocolRequest.Passing"/>.</summary>
+    public ProtocolRequest Sent { get => field ?? request; init; }
+
     public ProtocolResponse? Response { get; set; }
 
     /// <summary>What recordings keep of it; null when no recording or failure point was watching.</summary>
@@ -74,6 +77,9 @@ internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest req
 
     /// <summary>Whether a failure point holds the request.</summary>
     public bool IsPaused { get; set; }
+
+    /// <summary>Whether its client has cancelled it while a failure point held it.</summary>
+    public bool IsCancelled { get; set; }
 
     /// <summary>What a failure point sends to the server instead; null for the request itself.</summary>
     public ReadOnlyMemory<byte>? Substitute { get; set; }

@@ -14,4 +14,7 @@ public sealed record ErrorSite(ProtocolReader Reader, ProtocolRequest Request, R
 {
     /// <summary>The first statement that fails.</summary>
     public RequestStatement Statement => Request.NewStatements[Indexes[0]];
+
+    /// <summary>The positions of the later statements that the point has selected, in case the server allows the first one.</summary>
+    public IReadOnlyList<int> LaterIndexes { get; init; } = [];
 }

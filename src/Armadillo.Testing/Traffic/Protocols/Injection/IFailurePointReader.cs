@@ -10,10 +10,20 @@ public interface IFailurePointReader
     bool IsWithinResponse => false;
 
     /// <summary>
+    /// Whether an injected error has lasting consequences. Then <see cref="Amend"/> gets whole requests even without a point, and
+    /// <see cref="AmendResponse"/> is called. Default: no.
+    /// </summary>
+    bool AmendsTraffic => false;
+
+    /// <summary>
     /// Returns the bytes that the server gets for a request. A reader adds what the server has missed, because an injected error has
     /// replaced an earlier request. Default: the same bytes.
     /// </summary>
     /// <param name="request">The request.</param>
     /// <param name="bytes">All bytes of the request.</param>
     byte[] Amend(ProtocolRequest request, byte[] bytes) => bytes;
+
+    /// <summary>Returns what the client and this reader get for some bytes of the server. Default: the same bytes.</summary>
+    /// <param name="data">Any slice of the server's stream.</param>
+    ReadOnlySpan<byte> AmendResponse(ReadOnlySpan<byte> data) => data;
 }

@@ -1,7 +1,8 @@
-using System.IO.Enumeration;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Injection;
+using static Armadillo.Testing.Protocols.Injection.NamePattern;
 
 namespace Armadillo.Testing.RequestFailures;
 
@@ -9,8 +10,8 @@ namespace Armadillo.Testing.RequestFailures;
 /// <remarks>
 /// A selection looks at each statement of a request: an SQL statement, also a prepared one or a part of a batch, a command, a query or a
 /// document. It sees what the client sends, and not what views, triggers, procedures and foreign keys make of that. What concerns only the
-/// connection, such as a login, a ping or <c>SET</c>, is never selected. <see cref="Any"/> and names with a star also pass over the
-/// queries with which a driver loads types and settings.
+/// connection has selections of its own, such as <see cref="Login"/>. <see cref="Any"/> and names with a star also pass over the queries
+/// with which a driver loads types and settings.
 /// </remarks>
 /// <example><c>Requests.Writing("orders").And(Requests.Containing("status"))</c></example>
 public sealed class Requests
@@ -21,7 +22,7 @@ public sealed class Requests
     private Requests(string description, Func<ProtocolRequest, RequestStatement, bool> matches) =>
         (_description, _matches) = (description, matches);
 
-    /// <summary>Selects every read, write and commit.</summary>
+    /// <summary>Selects every read, write and commit, and the logins or pings that the error of the point refuses too.</summary>
     public static Requests Any { get; } = new(
         "any request",
         static (request, statement) =>
@@ -32,7 +33,35 @@ public sealed class Requests
         new("the begin of a transaction", static (_, statement) => statement.Operation == StatementOperation.Begin);
 
     /// <summary>Selects the commit of a transaction. A statement that commits by itself has none, so select it as a write.</summary>
-    public static Requests Commit { get; } = new("commits", static (_, statement) => statement.Operation == StatementOperation.Commit);
+    /// <example><c>Requests.Commit.And(Requests.Writing("orders"))</c> selects the commits of the transactions that wrote orders.</example>
+    public static Requests Commit { get; } =
+        new("commits", static (_, statement) => statement.Operation == StatementOperation.Commit) { SelectsCommits = true };
+
+    /// <summary>Selects the login of each new connection. A connection that comes from a driver's pool has none.</summary>
+    public static Requests Login { get; } =
+        new("logins", static (_, statement) => (statement.Roles & (StatementRoles.Login | StatementRoles.Authentication)) != 0)
+        {
+            NamedRoles = StatementRoles.Login,
+        };
+
+    /// <summary>Selects pings, including those with which a driver checks its connections.</summary>
+    public static Requests Ping { get; } = WithRole("pings", StatementRoles.Ping, "*");
+
+    /// <summary>The roles that it asks for.</summary>
+    internal StatementRoles NamedRoles { get; private init; }
+
+    /// <summary>Whether it consists of texts alone.</summary>
+    internal bool SearchesOnlyText { get; private init; }
+
+    /// <summary>For commits, selections of which each must select some statement of the transaction.</summary>
+    internal IReadOnlyList<Requests> TransactionConditions { get; private init; } = [];
+
+    /// <summary>The same selection for all databases of a server, where a path must be given in full.</summary>
+    [AllowNull]
+    internal Requests ForWholeServer { get => field ?? this; private init; }
+
+    /// <summary>Whether it selects by what a statement reads or writes.</summary>
+    internal bool NamesData { get; private init; }
 
     /// <summary>Whether it runs a predicate of the test, which may throw or hang.</summary>
     internal bool RunsUserCode { get; private init; }
@@ -46,15 +75,30 @@ public sealed class Requests
     /// <summary>Returns whether it might select a statement of which only the server knows what it reads and writes.</summary>
     internal Func<ProtocolRequest, RequestStatement, bool> MightSelectOpaque { get => field ?? _matches; private init; }
 
+    private bool SelectsCommits { get; init; }
+
     /// <summary>Selects the statements that read a table, a collection or a key.</summary>
     /// <param name="name">
-    /// The name, without quotes and schema. <c>*</c> stands for any text. Letter case matters only in keys. Default: any.
+    /// The name, in which <c>*</c> stands for any text. Letter case matters only in keys. A table may have a schema; a statement that names
+    /// none counts for <c>public</c>, or for the current database. Default: any.
     /// </param>
     public static Requests Reading(string name = "*") => Accessing(name, isWrite: false);
 
     /// <summary>Selects the statements that insert into, change or delete from a table, a collection or a key.</summary>
     /// <inheritdoc cref="Reading" path="/param"/>
     public static Requests Writing(string name = "*") => Accessing(name, isWrite: true);
+
+    /// <summary>Selects <c>LISTEN</c>, <c>SUBSCRIBE</c>, and the start of a consumer.</summary>
+    /// <param name="name">The channel or queue, in which <c>*</c> stands for any text. Default: any.</param>
+    public static Requests Subscribing(string name = "*") => WithRole("subscriptions", StatementRoles.Subscription, name);
+
+    /// <summary>Selects the requests with which a client acknowledges or rejects the messages of a broker.</summary>
+    /// <param name="queue">The queue, in which <c>*</c> stands for any text. Default: any.</param>
+    public static Requests Acknowledging(string queue = "*") => WithRole("acknowledgements", StatementRoles.Acknowledgement, queue);
+
+    /// <summary>Selects the declarations of a queue or an exchange.</summary>
+    /// <param name="name">The name, in which <c>*</c> stands for any text. Default: any.</param>
+    public static Requests Declaring(string name = "*") => WithRole("declarations", StatementRoles.Declaration, name);
 
     /// <summary>
     /// Selects the statements that have a text in their source or in a parameter, and the HTTP requests and messages that have it in their
@@ -65,12 +109,15 @@ public sealed class Requests
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(text);
         var wanted = SqlConversation.JoinLines(text);
-        return new Requests($"requests with \"{wanted}\"", new StatementTextSearch(wanted).IsIn);
+        return new Requests($"requests with \"{wanted}\"", new StatementTextSearch(wanted).IsIn) { SearchesOnlyText = true };
     }
 
     /// <summary>Selects HTTP requests by their method and path.</summary>
     /// <param name="method">The method, for example <c>POST</c>, or <c>*</c> for any.</param>
-    /// <param name="path">The path, in which <c>*</c> stands for any text. The query is compared only if this has a <c>?</c>.</param>
+    /// <param name="path">
+    /// The path, in which <c>*</c> stands for any text. The query is compared only if this has a <c>?</c>. For a point of one database, the
+    /// part that names the database is optional.
+    /// </param>
     public static Requests Http(string method, string path)
     {
         ArgumentException.ThrowIfNullOrEmpty(method);
@@ -81,11 +128,21 @@ public sealed class Requests
         }
 
         var hasQuery = path.Contains('?', StringComparison.Ordinal);
-        return new Requests($"{method} {path}", (request, _) => request.HttpTarget is { } target && Matches(target));
-
-        bool Matches(HttpRequestTarget target)
+        return new Requests($"{method} {path}", (request, _) => HasPath(request) || Matches(request.HttpTarget, request.PathInDatabase))
         {
-            var address = hasQuery ? $"{target.Path}?{target.Query}" : target.Path;
+            ForWholeServer = new Requests($"{method} {path}", (request, _) => HasPath(request)),
+        };
+
+        bool HasPath(ProtocolRequest request) => Matches(request.HttpTarget, request.HttpTarget?.Path);
+
+        bool Matches(HttpRequestTarget? target, string? sentPath)
+        {
+            if (target is null || sentPath is null)
+            {
+                return false;
+            }
+
+            var address = hasQuery ? $"{sentPath}?{target.Query}" : sentPath;
             return IsLike(target.Method, method, ignoresCase: true)
                 && (IsLike(address, path, ignoresCase: true) || IsLike(Uri.UnescapeDataString(address), path, ignoresCase: true));
         }
@@ -112,17 +169,26 @@ public sealed class Requests
     }
 
     /// <summary>Returns a selection of the statements that both this one and another select.</summary>
+    /// <remarks>Together with <see cref="Commit"/>, a table or a text is looked for in all statements of the transaction.</remarks>
     /// <param name="other">The other selection.</param>
     public Requests And(Requests other)
     {
         ArgumentNullException.ThrowIfNull(other);
+        var (own, others) = (ApplyToTransactionOf(other), other.ApplyToTransactionOf(this));
+        var hasPath = ForWholeServer != this || other.ForWholeServer != other;
         return new Requests(
-            $"{this} and {other}", (request, statement) => _matches(request, statement) && other._matches(request, statement))
+            $"{this} and {other}", (request, statement) => own._matches(request, statement) && others._matches(request, statement))
         {
             RunsUserCode = RunsUserCode || other.RunsUserCode,
+            NamedRoles = own.NamedRoles | others.NamedRoles,
+            NamesData = NamesData || other.NamesData,
+            SearchesOnlyText = SearchesOnlyText && other.SearchesOnlyText,
+            SelectsCommits = SelectsCommits || other.SelectsCommits,
+            TransactionConditions = [.. own.TransactionConditions, .. others.TransactionConditions],
+            ForWholeServer = hasPath ? ForWholeServer.And(other.ForWholeServer) : null,
             Unqualified = HasQualifiedName || other.HasQualifiedName ? (Unqualified ?? this).And(other.Unqualified ?? other) : null,
             MightSelectOpaque = (request, statement) =>
-                MightSelectOpaque(request, statement) && other.MightSelectOpaque(request, statement),
+                own.MightSelectOpaque(request, statement) && others.MightSelectOpaque(request, statement),
         };
     }
 
@@ -132,7 +198,9 @@ public sealed class Requests
     internal bool Selects(ProtocolRequest request, RequestStatement statement) => _matches(request, statement);
 
     /// <summary>Returns the positions of the selected ones among the new statements of a request.</summary>
-    internal List<int> Select(ProtocolRequest request)
+    /// <param name="request">The request.</param>
+    /// <param name="roles">The roles by which a statement that concerns only its connection can be selected.</param>
+    internal List<int> Select(ProtocolRequest request, StatementRoles roles = StatementRoles.None)
     {
         var selected = new List<int>();
         foreach (var (index, statement) in request.NewStatements.Index())
@@ -143,7 +211,8 @@ public sealed class Requests
                 break;
             }
 
-            if (statement.Operation != StatementOperation.Session && _matches(request, statement))
+            var isCandidate = statement.Operation == StatementOperation.Session ? (statement.Roles & roles) != 0 : !request.IsOnlyRecorded;
+            if (isCandidate && _matches(request, statement))
             {
                 selected.Add(index);
             }
@@ -156,33 +225,50 @@ public sealed class Requests
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var kind = isWrite ? "writes" : "reads";
-        var plainName = name.Split(['.', '"', '`'], StringSplitOptions.RemoveEmptyEntries).LastOrDefault(name);
+        var pattern = new NamePattern(name);
         var isPattern = name.Contains('*', StringComparison.Ordinal);
         return new Requests(
             name == "*" ? kind : $"{kind} of {name}",
-            (request, statement) => Matches(statement) && !(isPattern && DriverQueries.Include(request)))
+            (request, statement) => Matches(request, statement) && !(isPattern && DriverQueries.Include(request)))
         {
-            Unqualified = plainName == name ? null : Accessing(plainName, isWrite),
+            NamesData = true,
+            Unqualified = pattern.PlainName == name ? null : Accessing(pattern.PlainName, isWrite),
             MightSelectOpaque = static (_, _) => true,
         };
 
-        bool Matches(RequestStatement statement)
+        bool Matches(ProtocolRequest request, RequestStatement statement)
         {
             if (name == "*" && statement.Operation == (isWrite ? StatementOperation.Write : StatementOperation.Read))
             {
                 return true;
             }
 
-            var hasKeys = statement.Keys.Count > 0;
-            return (hasKeys ? statement.Keys : statement.Tables)
-                .Any(access => (access.Kind != TableAccessKind.Read) == isWrite && IsLike(access.Table, name, ignoresCase: !hasKeys));
+            return (statement.Keys.Count > 0 ? statement.Keys : statement.Tables)
+                .Any(access => (access.Kind != TableAccessKind.Read) == isWrite && pattern.Matches(request, statement, access));
         }
     }
 
-    /// <summary>Only the star is a wildcard. Keys and addresses may have the other characters that the matcher knows.</summary>
-    private static bool IsLike(string text, string pattern, bool ignoresCase)
+    private static Requests WithRole(string kind, StatementRoles role, string name)
     {
-        var escaped = pattern.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("?", @"\?", StringComparison.Ordinal);
-        return pattern == "*" || FileSystemName.MatchesSimpleExpression(escaped, text, ignoresCase);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return new Requests(name == "*" ? kind : $"{kind} of {name}", (_, statement) => statement.Roles.HasFlag(role) && HasName(statement))
+        {
+            NamedRoles = role,
+        };
+
+        bool HasName(RequestStatement statement) =>
+            name == "*" || statement.Subjects.Any(subject => IsLike(subject, name, ignoresCase: statement.IsSql));
+    }
+
+    /// <summary>Returns what this selection means beside another one, which may select commits.</summary>
+    private Requests ApplyToTransactionOf(Requests other)
+    {
+        var isAboutContent = NamesData || SearchesOnlyText || NamedRoles == StatementRoles.Acknowledgement;
+        if (other.SelectsCommits && !SelectsCommits && isAboutContent)
+        {
+            return new Requests(_description, static (_, _) => true) { TransactionConditions = [this] };
+        }
+
+        return this;
     }
 }

@@ -2,13 +2,25 @@ namespace Armadillo.Testing.Protocols.Injection;
 
 /// <summary>
 /// An error that a failure point can inject into the protocol of a server. A kit derives from it, and offers its errors to tests through
-/// <c>Fail.With</c>. The methods run on the thread of the links, and must not block.
+/// <c>Fail.With</c>. The synchronous methods run on the thread of the links, and must not block.
 /// </summary>
 /// <param name="name">What messages call the error, for example <c>deadlock</c>.</param>
 public abstract class ServerError(string name)
 {
     /// <summary>The kind of server that has this error, for messages.</summary>
     public abstract string ServerKind { get; }
+
+    /// <summary>The logins or pings that the server refuses with this error, and that <c>Requests.Any</c> selects. Default: none.</summary>
+    public StatementRoles RefusedRoles { get; init; }
+
+    /// <summary>Asks a running server what the error needs to know, when a point is set. Default: nothing.</summary>
+    /// <param name="protocol">The protocol of the server, which can keep the result.</param>
+    /// <param name="endpoint">The address of the server itself, not that of its link.</param>
+    /// <param name="access">The user, the password and the like, as the instance has them.</param>
+    /// <param name="cancellationToken">Is cancelled when the server takes too long. The point is set nevertheless.</param>
+    public virtual Task PrepareAsync(
+        IWireProtocol protocol, Uri endpoint, IReadOnlyDictionary<string, string> access, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 
     /// <summary>Returns whether a server with a protocol has this error.</summary>
     /// <param name="protocol">The protocol; <see langword="null"/> for a server without a kit, which is taken to speak HTTP.</param>

@@ -11,7 +11,27 @@ public static class SqlRewriting
     /// <param name="index">The position of the statement among those that are not empty.</param>
     /// <param name="replacement">The other statement, in ASCII.</param>
     /// <exception cref="NotSupportedException">The statement may be a part of another one, or follows an upload.</exception>
-    public static byte[] ReplaceStatement(ReadOnlySpan<byte> sql, bool hasBackslashEscapes, int index, string replacement)
+    public static byte[] ReplaceStatement(ReadOnlySpan<byte> sql, bool hasBackslashEscapes, int index, string replacement) =>
+        Rewrite(sql, hasBackslashEscapes, index, _ => replacement);
+
+    /// <summary>Returns the text with further statements around one. The other bytes stay as they are, in any encoding.</summary>
+    /// <param name="sql">The text.</param>
+    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings and <c>#</c> comments.</param>
+    /// <param name="index">The position of the statement among those that are not empty.</param>
+    /// <param name="before">The statements before it, in ASCII.</param>
+    /// <param name="after">The statements after it, in ASCII.</param>
+    /// <exception cref="NotSupportedException">The statement may be a part of another one, or follows an upload.</exception>
+    public static byte[] SurroundStatement(
+        ReadOnlySpan<byte> sql, bool hasBackslashEscapes, int index, IReadOnlyList<string> before, IReadOnlyList<string> after) =>
+        Rewrite(sql, hasBackslashEscapes, index, statement => string.Join(';', [.. before, statement, .. after]));
+
+    /// <summary>Returns whether a statement begins a routine, a trigger or a rule whose body goes on after the next semicolon.</summary>
+    internal static bool DefinesBody(RequestStatement statement) =>
+        statement is { IsSql: true, Operation: StatementOperation.Unknown, Source: { } source }
+        && SqlTokens.Split(source.ToUpperInvariant(), hasBackslashEscapes: false) is [["CREATE" or "ALTER", ..] words, ..]
+        && OpensBlock(words);
+
+    private static byte[] Rewrite(ReadOnlySpan<byte> sql, bool hasBackslashEscapes, int index, Func<string, string> replace)
     {
         // Latin-1 has one character for each byte, so positions in the text are positions in the request.
         var text = Encoding.Latin1.GetString(sql);
@@ -36,14 +56,8 @@ public static class SqlRewriting
         var earlierCount = earlier.Sum(tokens => tokens.Count);
         var before = index == 0 ? "" : text[..positions[earlierCount - 1].End] + ";";
         var after = text[positions[earlierCount + statements[index].Count - 1].End..];
-        return Encoding.Latin1.GetBytes(before + replacement + after);
+        return Encoding.Latin1.GetBytes(before + replace(text[positions[earlierCount].Start..^after.Length]) + after);
     }
-
-    /// <summary>Returns whether a statement begins a routine, a trigger or a rule whose body goes on after the next semicolon.</summary>
-    internal static bool DefinesBody(RequestStatement statement) =>
-        statement is { IsSql: true, Operation: StatementOperation.Unknown, Source: { } source }
-        && SqlTokens.Split(source.ToUpperInvariant(), hasBackslashEscapes: false) is [["CREATE" or "ALTER", ..] words, ..]
-        && OpensBlock(words);
 
     private static bool OpensBlock(List<string> words) => words switch
     {

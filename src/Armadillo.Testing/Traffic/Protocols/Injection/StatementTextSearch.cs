@@ -16,7 +16,7 @@ internal sealed partial class StatementTextSearch(string wanted)
         }
 
         // The texts of a request with several statements would select all of them.
-        return !statement.IsSql && request.Statements.Count <= 1
+        return statement is { IsSql: false, Operation: not StatementOperation.Session } && request.Statements.Count <= 1
             && (IsIn(request.Text) || IsIn(request.Destination) || (request.Content is { } content && IsInEncoded(content)));
     }
 

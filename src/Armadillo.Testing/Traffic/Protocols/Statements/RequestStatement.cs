@@ -42,6 +42,15 @@ public sealed record RequestStatement(StatementOperation Operation)
     /// <summary>Whether the statement fetches further results of an earlier one, and so is no repetition. Default: no.</summary>
     public bool ContinuesCursor { get; init; }
 
+    /// <summary>Whether it undoes a part of its transaction, which counts as a release of locks. Default: no.</summary>
+    public bool RollsBackToSavepoint { get; init; }
+
+    /// <summary>What the statement is to its connection, such as its login. Default: nothing.</summary>
+    public StatementRoles Roles { get; init; }
+
+    /// <summary>The names that its <see cref="Roles"/> refer to: a user, channels, a queue or an exchange. Default: none.</summary>
+    public IReadOnlyList<string> Subjects { get; init; } = [];
+
     /// <summary>Whether it is a step of a distributed transaction, whose operation sweeps treat as unknown.</summary>
     internal bool IsXa { get; init; }
 

@@ -29,7 +29,7 @@ internal static class SqlStatements
     }
 
     private static TableAccess WithUnknownFilter(TableAccess access) =>
-        new(access.Kind, access.Table) { HasFurtherCondition = true, Columns = access.Columns, Values = access.Values };
+        new(access.Kind, access.Table) { Schema = access.Schema, HasFurtherCondition = true, Columns = access.Columns, Values = access.Values };
 
     private static List<RequestStatement> Read(string sql, bool hasBackslashEscapes, IReadOnlyList<StatementValue> parameters)
     {
@@ -93,6 +93,16 @@ internal static class SqlStatements
 
         var summary = tokens.Count > 0 ? SqlSummary.Of(tokens) : new SqlSummary(StatementOperation.Session, "SET");
         var statement = new RequestStatement(summary.Operation) { IsSql = true, Routine = summary.Routine, Values = values };
+        if (summary.Operation == StatementOperation.Lock && terms[0].Is("ROLLBACK"))
+        {
+            statement = statement with { RollsBackToSavepoint = true };
+        }
+
+        if (terms is [var listen, var channel] && listen.Is("LISTEN"))
+        {
+            statement = statement with { Roles = StatementRoles.Subscription, Subjects = [channel.Name] };
+        }
+
         if (summary.Operation is StatementOperation.Session or StatementOperation.Begin
             or StatementOperation.Commit or StatementOperation.Rollback)
         {

@@ -29,7 +29,7 @@ internal sealed class SqlTables
         _terms = terms;
         _writes = SqlWrite.FindAll(terms.ConvertAll(term => term.Word));
         var clauses = FindClauses().Take(MaxClauses + 1).ToList();
-        Accesses = [.. clauses.Take(MaxClauses).SelectMany(clause => ReadClause(clause, operation))];
+        Accesses = [.. clauses.Take(MaxClauses).SelectMany(clause => WithSchemas(ReadClause(clause, operation), clause))];
         IsComplete = clauses.Count <= MaxClauses;
     }
 
@@ -145,6 +145,23 @@ internal sealed class SqlTables
             "COPY" when operation == StatementOperation.Read => access with { Kind = TableAccessKind.Read },
             _ => access,
         });
+    }
+
+    private IEnumerable<TableAccess> WithSchemas(IEnumerable<TableAccess> accesses, int start)
+    {
+        // A clause may name equal tables of several schemas.
+        var positions = new Dictionary<string, int>();
+        foreach (var access in accesses)
+        {
+            var index = positions.Count < MaxClauses ? positions.GetValueOrDefault(access.Table, start) + 1 : _terms.Count;
+            while (index < _terms.Count && (_terms[index].Name != access.Table || Is(index + 1, ".")))
+            {
+                index++;
+            }
+
+            positions[access.Table] = index;
+            yield return index < _terms.Count && Is(index - 1, ".") ? access with { Schema = _terms[index - 2].Name } : access;
+        }
     }
 
     private List<TableAccess> ReadJoinedWrite(SqlJoinedWrite joined, int verb)

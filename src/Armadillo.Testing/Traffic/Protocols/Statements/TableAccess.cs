@@ -13,6 +13,9 @@ public sealed record TableAccess(TableAccessKind Kind, string Table)
     /// <summary>The column of <see cref="Values"/> that has the value of such a key.</summary>
     public const string ValueColumn = "value";
 
+    /// <summary>The schema or database that an SQL statement puts before the table, without quotes. Default: none.</summary>
+    public string? Schema { get; init; }
+
     /// <summary>A text that is equal for accesses that select their rows alike; empty without a filter. Default: unknown.</summary>
     public string? Filter { get; init; }
 

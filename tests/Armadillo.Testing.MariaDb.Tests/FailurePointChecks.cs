@@ -15,7 +15,7 @@ public class ObservedMariaDb() : MariaDbFixture(SqlMigration.FromSql(Schema))
         CREATE TABLE accounts (id int PRIMARY KEY, balance int);
         INSERT INTO accounts VALUES (1, 100), (2, 100);
         CREATE USER clerk IDENTIFIED BY 'clerk';
-        GRANT SELECT, INSERT, UPDATE, DELETE ON *.* TO clerk;
+        GRANT SELECT, INSERT, UPDATE, DELETE, EXECUTE ON *.* TO clerk;
         """;
 
     protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Superuser = true };
@@ -27,16 +27,18 @@ public sealed class ObservedMySql : ObservedMariaDb
 }
 
 [Slow]
+[ExclusiveAccess]
 public sealed class MariaDbFailurePointTests(ObservedMariaDb fixture, TestMariaDb database)
     : FailurePointChecks(fixture, database), IClassFixture<ObservedMariaDb>;
 
 [Needs("mysql")]
 [Slow]
+[ExclusiveAccess]
 public sealed class MySqlFailurePointTests(ObservedMySql fixture, TestMariaDb database)
     : FailurePointChecks(fixture, database), IClassFixture<ObservedMySql>;
 
 /// <summary>Provokes each error for real, and then injects it.</summary>
-public abstract class FailurePointChecks(ObservedMariaDb fixture, TestMariaDb database)
+public abstract partial class FailurePointChecks(ObservedMariaDb fixture, TestMariaDb database)
 {
     private const string Order = "INSERT INTO orders VALUES (1)";
     private const string Withdraw = "UPDATE accounts SET balance = 0 WHERE id = 1";

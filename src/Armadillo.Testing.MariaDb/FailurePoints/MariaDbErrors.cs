@@ -1,6 +1,8 @@
 using System.Globalization;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.MariaDb.Wire;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.RequestFailures;
 
@@ -24,11 +26,23 @@ public static class MariaDbErrors
     public static Fail LockWaitTimeout { get; } = Fail.With(
         new MariaDbError("lock wait timeout", 1205, "HY000", static _ => "Lock wait timeout exceeded; try restarting transaction"));
 
-    /// <summary>1290, <c>ER_OPTION_PREVENTS_STATEMENT</c>, as on a server with <c>read_only</c>. Writes and commits get it.</summary>
+    /// <summary>1290, <c>ER_OPTION_PREVENTS_STATEMENT</c>, as on a server with <c>read_only</c>. Writes and their commits get it.</summary>
+    /// <remarks>Outside of a transaction, a routine runs in a session that really is read-only, so the server decides.</remarks>
     public static Fail ReadOnly { get; } =
-        Fail.With(new MariaDbError("read only", 1290, "HY000", DescribeReadOnly) { AffectsReads = false });
+        Fail.With(new MariaDbError("read only", 1290, "HY000", DescribeReadOnly) { AffectsReads = false, IsReadOnly = true });
 
-    /// <summary>1062, <c>ER_DUP_ENTRY</c>. Inserts and updates get it, but not with <c>IGNORE</c>.</summary>
+    /// <summary>1040, <c>ER_CON_COUNT_ERROR</c>. Only a <see cref="Requests.Login"/> gets it.</summary>
+    public static Fail TooManyConnections { get; } = Fail.With(
+        new MariaDbError("too many connections", 1040, "08004", static _ => "Too many connections")
+        {
+            RefusedRoles = StatementRoles.Login,
+        });
+
+    /// <summary>1045, <c>ER_ACCESS_DENIED_ERROR</c>. Only a <see cref="Requests.Login"/> gets it.</summary>
+    public static Fail WrongPassword { get; } =
+        Fail.With(new MariaDbError("wrong password", 1045, "28000", DescribeDenial) { RefusedRoles = StatementRoles.Login });
+
+    /// <summary>1062, <c>ER_DUP_ENTRY</c>. Inserts and updates get it, but not with <c>IGNORE</c> or <c>LOAD DATA LOCAL</c>.</summary>
     /// <param name="key">The key as the message names it, for example <c>PRIMARY</c>, or in MySQL <c>orders.PRIMARY</c>.</param>
     /// <param name="entry">The duplicate value. Default: empty.</param>
     public static Fail DuplicateKey(string key, string entry = "")
@@ -67,6 +81,12 @@ public static class MariaDbErrors
         return Fail.With(new MariaDbError(string.Create(CultureInfo.InvariantCulture, $"error {number}"), number, sqlState, _ => message));
     }
 
-    private static string DescribeReadOnly(string product) =>
-        $"The {product} server is running with the --read-only option so it cannot execute this statement";
+    private static string DescribeReadOnly(ErrorSite site)
+    {
+        var product = site.Reader is MariaDbReader { IsMariaDb: true } ? "MariaDB" : "MySQL";
+        return $"The {product} server is running with the --read-only option so it cannot execute this statement";
+    }
+
+    private static string DescribeDenial(ErrorSite login) =>
+        $"Access denied for user '{login.Statement.Subjects[0]}'@'127.0.0.1' (using password: YES)";
 }

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Armadillo.Testing.MariaDb.Wire;
 
-/// <summary>Finds the database with which a client logs in. See https://mariadb.com/kb/en/connection/.</summary>
+/// <summary>Finds the user and the database with which a client logs in. See https://mariadb.com/kb/en/connection/.</summary>
 internal static class LoginPackets
 {
     private const uint DatabaseCapability = 0x8;
@@ -23,6 +23,12 @@ internal static class LoginPackets
     /// <returns>Null for none.</returns>
     public static string? FindInChangeOfUser(ReadOnlySpan<byte> body, uint capabilities) =>
         FindAfterUser(body, capabilities & ~LongAuthenticationCapability);
+
+    public static string FindUser(ReadOnlySpan<byte> handshake)
+    {
+        var fields = handshake[Math.Min(handshake.Length, FixedLength)..];
+        return fields.Contains((byte)0) ? TakeString(ref fields) : "";
+    }
 
     private static string? FindAfterUser(ReadOnlySpan<byte> fields, uint capabilities)
     {

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.MariaDb.Wire;
@@ -8,12 +7,8 @@ namespace Armadillo.Testing.MariaDb.Wire;
 /// Makes the server fail at one statement with <c>SIGNAL</c>, and replaces its error. That keeps the transaction and skips the rest of the
 /// request. What else the real error would have done follows as commands of their own, before the client gets the error.
 /// </summary>
-internal sealed class MariaDbInjection : ErrorInjection
+internal sealed class MariaDbInjection : PacketInjection
 {
-    private const string Marker = "armadillo_failure_point";
-    private const string Signal = $"SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = '{Marker}'";
-
-    private const byte Query = 0x03;
     private const byte Execute = 0x17;
     private const byte ResetStatement = 0x1A;
 
@@ -21,8 +16,6 @@ internal sealed class MariaDbInjection : ErrorInjection
     private readonly byte[] _error;
     private readonly bool _rollsBack;
     private readonly Queue<byte[]> _followUps = [];
-    private readonly PacketScanner _scanner = new();
-    private readonly ArrayBufferWriter<byte> _packet = new();
 
     /// <summary>The sequence number of the server's error; null before it has come.</summary>
     private byte? _sequenceNumber;
@@ -61,68 +54,23 @@ internal sealed class MariaDbInjection : ErrorInjection
         return injection;
     }
 
-    public override bool TryRewrite(ref ReadOnlySpan<byte> data, IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
+    protected override bool Forward(ReadOnlySpan<byte> packet, IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
     {
-        while (!data.IsEmpty)
+        if (_sequenceNumber is null && !IsSignal)
         {
-            var received = data;
-            var isComplete = _scanner.TryRead(ref data);
-            _packet.Write(received[..^data.Length]);
-            if (!isComplete)
-            {
-                return false;
-            }
-
-            var hasEnded = Forward(toClient, toServer);
-            _packet.ResetWrittenCount();
-            if (hasEnded)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    private static byte[] ComposeQuery(string sql, MariaDbReader reader)
-    {
-        // No attributes, in one set.
-        byte[] attributes = reader.HasQueryAttributes ? [0, 1] : [];
-        return PacketScanner.Compose(sequenceNumber: 0, [Query, .. attributes, .. Encoding.ASCII.GetBytes(sql)]);
-    }
-
-    private static byte[] ReplaceStatement(ReadOnlySpan<byte> body, MariaDbReader reader, int index)
-    {
-        var sql = body;
-        if (!reader.TrySkipAttributes(ref sql))
-        {
-            throw new NotSupportedException("it has query attributes that are no strings");
-        }
-
-        var replaced = SqlRewriting.ReplaceStatement(sql, hasBackslashEscapes: true, index, Signal);
-        return PacketScanner.Compose(sequenceNumber: 0, [Query, .. body[..^sql.Length], .. replaced]);
-    }
-
-    /// <returns>Whether the client has got the end of its response.</returns>
-    private bool Forward(IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
-    {
-        // An error with the highest number is a report of progress.
-        var isError = !_scanner.IsHuge && _scanner.Payload is [0xFF, ..] and not [0xFF, 0xFF, 0xFF, ..];
-        if (_sequenceNumber is null && !(isError && _scanner.Payload.EndsWith(Encoding.ASCII.GetBytes(Marker))))
-        {
-            toClient.Write(_packet.WrittenSpan);
-            return isError;
+            toClient.Write(packet);
+            return IsError;
         }
 
         var isResponseToRollback = _sequenceNumber is not null && _rollsBack && _followUps.Count == 0;
-        _sequenceNumber ??= _scanner.SequenceNumber;
+        _sequenceNumber ??= Scanner.SequenceNumber;
         if (_followUps.TryDequeue(out var followUp))
         {
             toServer.Write(followUp);
             return false;
         }
 
-        if (isResponseToRollback && isError)
+        if (isResponseToRollback && IsError)
         {
             Problem = "its transaction cannot be rolled back, as that of XA cannot. For a TransactionScope, add UseXaTransactions=false "
                 + "to the connection string";
@@ -135,5 +83,17 @@ internal sealed class MariaDbInjection : ErrorInjection
         toClient.Write(PacketScanner.Compose(_sequenceNumber.Value, _error));
         WasInjected = true;
         return true;
+    }
+
+    private static byte[] ReplaceStatement(ReadOnlySpan<byte> body, MariaDbReader reader, int index)
+    {
+        var sql = body;
+        if (!reader.TrySkipAttributes(ref sql))
+        {
+            throw new NotSupportedException("it has query attributes that are no strings");
+        }
+
+        var replaced = SqlRewriting.ReplaceStatement(sql, hasBackslashEscapes: true, index, Signal);
+        return PacketScanner.Compose(sequenceNumber: 0, [Query, .. body[..^sql.Length], .. replaced]);
     }
 }

@@ -1,9 +1,10 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.MariaDb.Wire;
 
 /// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
-public sealed class MariaDbProtocol : IWireProtocol
+public sealed class MariaDbProtocol : ICancellingProtocol
 {
     /// <summary>Without TLS, MySQL's default authentication needs the server's RSA key.</summary>
     string IWireProtocol.PlainTextSettings => "SSL Mode=Disabled;AllowPublicKeyRetrieval=true";
@@ -17,5 +18,15 @@ public sealed class MariaDbProtocol : IWireProtocol
     };
 
     /// <inheritdoc/>
+    ServerError ICancellingProtocol.CancellationError { get; } =
+        new MariaDbError("cancellation", 1317, "70100", static _ => "Query execution was interrupted") { IsCancellation = true };
+
+    /// <inheritdoc/>
     public ProtocolReader CreateReader() => new MariaDbReader();
+
+    /// <inheritdoc/>
+    ErrorInjection? ICancellingProtocol.InterceptCancellation(ProtocolRequest request, ProtocolReader reader, ProtocolReader waiting) =>
+        reader is MariaDbReader own && waiting is MariaDbReader { SessionId: { } session } && QueryKills.FindSession(request) == session
+            ? ErrorInjection.CreateImmediate(PacketInjection.ComposeQuery("DO 0", own), response: default, endsConnection: false)
+            : null;
 }

@@ -62,12 +62,18 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     /// <summary>What the last response has said.</summary>
     public bool IsInTransaction { get; private set; }
 
+    public bool IsAutocommit => _sql.IsAutocommit;
+
+    public long? SessionId => _sql.SessionId;
+
     public bool HasQueryAttributes => (_capabilities & QueryAttributesCapability) != 0;
 
     private bool SendsEof => (_capabilities & NoEofCapability) == 0;
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
+        // Drivers put their parameters into the text, where a long one would hide the rest of its batch.
+        _requests.KeepsLongMessages = NeedsWholeRequests;
         if (!_requests.TryRead(ref data))
         {
             return null;
@@ -80,7 +86,9 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
         {
             _capabilities = ReadCapabilities(payload);
             Database = LoginPackets.FindInHandshake(payload, _capabilities.Value);
-            return ProtocolRequest.Passing;
+            return NeedsWholeRequests
+                ? ProtocolRequest.CreatePassing("login", StatementRoles.Login, LoginPackets.FindUser(payload))
+                : ProtocolRequest.Passing;
         }
 
         if (_upload is { } upload)
@@ -245,7 +253,12 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
             case 0x11 or 0x1F: // COM_CHANGE_USER, COM_RESET_CONNECTION
                 Database = command == 0x11 ? LoginPackets.FindInChangeOfUser(body, _capabilities!.Value) : Database;
                 return new CommandRequest(static first => first == Ok) { Reset = _sql.EndRequest() };
-            case 0x02 or 0x09 or 0x0E or 0x1B: // COM_INIT_DB, COM_STATISTICS, COM_PING, COM_SET_OPTION
+            case 0x0E: // COM_PING
+                return new CommandRequest(static _ => true)
+                {
+                    ReadStatements = static () => [new RequestStatement(StatementOperation.Session) { Roles = StatementRoles.Ping }],
+                };
+            case 0x02 or 0x09 or 0x1B: // COM_INIT_DB, COM_STATISTICS, COM_SET_OPTION
                 Database = command == 0x02 ? Encoding.UTF8.GetString(body) : Database;
                 return new CommandRequest(static _ => true);
             default:

@@ -24,6 +24,9 @@ internal sealed class PacketScanner
     /// <summary>Whether it was sent as several packets. Its first byte is then data, even if it looks like a marker.</summary>
     public bool IsHuge => _beginning is not null;
 
+    /// <inheritdoc cref="ByteScanner.KeepsLongMessages"/>
+    public bool KeepsLongMessages { get => _scanner.KeepsLongMessages; set => _scanner.KeepsLongMessages = value; }
+
     private ReadOnlySpan<byte> Packet => _beginning is null ? _scanner.Kept : _beginning;
 
     /// <param name="sequenceNumber">Its position in the exchange.</param>

@@ -34,10 +34,12 @@ public static class PostgresErrors
         });
 
     /// <summary>25006, <c>read_only_sql_transaction</c>, as on a replica. Only writes get it.</summary>
+    /// <remarks>A routine, a lock or <c>nextval</c> runs in a session that really is read-only, so the server decides.</remarks>
     public static Fail ReadOnly { get; } = Fail.With(new PostgresError("read only", "25006", DescribeRefusedWrite)
     {
         AffectsReads = false,
         AffectsCommits = false,
+        IsReadOnly = true,
     });
 
     /// <summary>53100, <c>disk_full</c>, as when a table or a temporary file cannot grow.</summary>
@@ -46,6 +48,17 @@ public static class PostgresErrors
         {
             Hint = "Check free disk space.",
         });
+
+    /// <summary>53300, <c>too_many_connections</c>. Only a <see cref="Requests.Login"/> gets it.</summary>
+    public static Fail TooManyConnections { get; } =
+        RefuseLogin("too many connections", "53300", static _ => "sorry, too many clients already");
+
+    /// <summary>28P01, <c>invalid_password</c>. Only a <see cref="Requests.Login"/> gets it.</summary>
+    public static Fail WrongPassword { get; } =
+        RefuseLogin("wrong password", "28P01", static login => $"password authentication failed for user \"{login.Subjects[0]}\"");
+
+    /// <summary>57P03, <c>cannot_connect_now</c>, as from a starting server. Only a <see cref="Requests.Login"/> gets it.</summary>
+    public static Fail StartingUp { get; } = RefuseLogin("starting up", "57P03", static _ => "the database system is starting up");
 
     /// <summary>23505, <c>unique_violation</c>. Inserts and updates get it, and commits, as with a deferred constraint.</summary>
     /// <param name="constraint">The name of the constraint or index, which drivers show as <c>ConstraintName</c>.</param>
@@ -65,7 +78,7 @@ public static class PostgresErrors
         });
     }
 
-    /// <summary>Any error. One with which the server ends a session, such as 57P01, is fatal and closes the connection.</summary>
+    /// <summary>Any error. One at a login, or one that ends a session, such as 57P01, is fatal and closes the connection.</summary>
     /// <param name="sqlState">The code of five digits or capital letters.</param>
     /// <param name="message">The message.</param>
     /// <param name="constraint">The name of the violated constraint. Default: none.</param>
@@ -82,6 +95,9 @@ public static class PostgresErrors
 
         return Fail.With(new PostgresError($"error {sqlState}", sqlState, _ => message) { Constraint = constraint });
     }
+
+    private static Fail RefuseLogin(string name, string sqlState, Func<RequestStatement, string> getMessage) =>
+        Fail.With(new PostgresError(name, sqlState, getMessage) { RefusedRoles = StatementRoles.Login });
 
     private static string DescribeConflict(RequestStatement statement) =>
         statement.Tables.Any(access => access.Kind is TableAccessKind.Update or TableAccessKind.Delete)

@@ -28,6 +28,9 @@ internal sealed partial class PostgresError(string name, string sqlState, Func<R
     /// <summary>Whether only a commit, or a statement that stores a row and does not skip duplicates, can get it. Default: no.</summary>
     public bool NeedsDuplicate { get; init; }
 
+    /// <summary>Whether it is the error of a read-only session, so that the server can decide who gets it. Default: no.</summary>
+    public bool IsReadOnly { get; init; }
+
     /// <summary>The server has these only as the last message of a connection: shutdowns, and timeouts of whole sessions.</summary>
     private bool IsFatal => sqlState is "57P01" or "57P02" or "57P03" or "57P04" or "57P05" or "25P03" or "25P04" or "53300";
 
@@ -39,9 +42,13 @@ internal sealed partial class PostgresError(string name, string sqlState, Func<R
         var status = site.Indexes[0] == 0 && site.Reader is PostgresReader reader ? reader.TransactionStatus : 'T';
         return site.Statement.Operation switch
         {
+            _ when site.Statement.Roles == StatementRoles.Login => null,
+            _ when RefusedRoles == StatementRoles.Login => $"only a login gets '{this}', and this connection was open already",
             _ when IsFatal => null,
             _ when status == 'E' => "its transaction had failed before",
             StatementOperation.Begin or StatementOperation.Rollback => "PostgreSQL does not fail at that statement",
+            _ when IsReadOnly && site.Statement.RollsBackToSavepoint => "a read-only session can roll back",
+            _ when IsReadOnly && ReadOnlyTrial.IsNeededFor(site.Statement) => null,
             StatementOperation.Commit when status == 'I' => "there was no transaction to commit",
             StatementOperation.Commit when !AffectsCommits => $"PostgreSQL never responds to a commit with '{this}'",
             StatementOperation.Read when !AffectsReads => $"PostgreSQL never responds to a read with '{this}'",
@@ -52,19 +59,19 @@ internal sealed partial class PostgresError(string name, string sqlState, Func<R
 
     public override ErrorInjection Inject(ErrorSite site)
     {
-        var severity = IsFatal ? "FATAL" : "ERROR";
-        (char Type, string? Value)[] fields =
-        [
-            ('S', severity), ('V', severity), ('C', sqlState), ('M', getMessage(site.Statement)), ('D', Detail), ('H', Hint),
-            ('t', Constraint is null ? null : FindWrittenTable(site.Statement)), ('n', Constraint),
-        ];
-        var body = new StringBuilder();
-        foreach (var (type, value) in fields.Where(field => field.Value is not null))
+        var statement = site.Statement;
+        if (statement.Roles == StatementRoles.Login)
         {
-            body.Append(type).Append(value).Append('\0');
+            return ErrorInjection.CreateImmediate(substitute: default, Compose(statement, "FATAL", origin: []), endsConnection: true);
         }
 
-        return PostgresInjection.Create(site, WireMessages.Compose('E', body.Append('\0').ToString()), endsConnection: IsFatal);
+        if (IsReadOnly && ReadOnlyTrial.TryCreate(site) is { } trial)
+        {
+            return trial;
+        }
+
+        var lookup = Constraint is null ? null : ViolatedTable.WriteLookup(statement, Constraint);
+        return PostgresInjection.Create(site, lookup, origin => Compose(statement, IsFatal ? "FATAL" : "ERROR", origin), IsFatal);
     }
 
     [GeneratedRegex(@"\bON\s+CONFLICT\s+DO\s+NOTHING\b", RegexOptions.IgnoreCase)]
@@ -75,14 +82,22 @@ internal sealed partial class PostgresError(string name, string sqlState, Func<R
         || (statement.Tables.Any(access => access.Kind is not (TableAccessKind.Read or TableAccessKind.Delete))
             && !SkipsDuplicates().IsMatch(statement.Source ?? ""));
 
-    /// <summary>The server folds a name without quotes to lower case.</summary>
-    private static string? FindWrittenTable(RequestStatement statement)
+    /// <param name="statement">The statement.</param>
+    /// <param name="severity">The severity.</param>
+    /// <param name="origin">The fields of the server's error that this one replaces.</param>
+    private byte[] Compose(RequestStatement statement, string severity, ReadOnlySpan<byte> origin)
     {
-        if (statement.Tables.FirstOrDefault(access => access.Kind != TableAccessKind.Read)?.Table is not { } table)
+        (char Type, string? Value)[] fields =
+        [
+            ('S', severity), ('V', severity), ('C', sqlState), ('M', getMessage(statement)), ('D', Detail), ('H', Hint),
+            ('s', WireMessages.FindField(origin, 's')), ('t', WireMessages.FindField(origin, 't')), ('n', Constraint),
+        ];
+        var body = new StringBuilder();
+        foreach (var (type, value) in fields.Where(field => !string.IsNullOrEmpty(field.Value)))
         {
-            return null;
+            body.Append(type).Append(value).Append('\0');
         }
 
-        return statement.Source?.Contains($"\"{table}\"", StringComparison.Ordinal) == true ? table : table.ToLowerInvariant();
+        return WireMessages.Compose('E', body.Append('\0').ToString());
     }
 }

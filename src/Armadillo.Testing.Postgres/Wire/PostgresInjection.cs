@@ -9,26 +9,25 @@ namespace Armadillo.Testing.Postgres.Wire;
 /// Makes PostgreSQL fail at one statement, and replaces its error. The server gets a statement about a cursor that does not exist, so it
 /// aborts its transaction and skips the rest of the request by itself. A commit that fails ends its transaction, so a rollback comes first.
 /// </summary>
-internal sealed class PostgresInjection : ErrorInjection
+internal sealed class PostgresInjection : MessageInjection
 {
-    private const string Marker = "armadillo_failure_point";
     private const string InvalidCursorName = "34000";
 
-    private readonly byte[] _error;
+    private readonly Func<ReadOnlySpan<byte>, byte[]> _composeError;
     private readonly int _hiddenCount;
-    private readonly ByteScanner _scanner = new();
-    private readonly ArrayBufferWriter<byte> _message = new();
 
-    /// <summary>The last confirmations, which belong to the rollback if the error follows.</summary>
+    /// <summary>The last confirmations, which belong to the added statements if the error follows.</summary>
     private readonly Queue<byte[]> _confirmations = [];
 
-    private PostgresInjection(byte[] substitute, byte[] error, int hiddenCount)
-        : base(substitute) => (_error, _hiddenCount) = (error, hiddenCount);
+    private PostgresInjection(byte[] substitute, Func<ReadOnlySpan<byte>, byte[]> composeError, int hiddenCount)
+        : base(substitute) => (_composeError, _hiddenCount) = (composeError, hiddenCount);
 
     /// <param name="site">The statement.</param>
-    /// <param name="error">The ErrorResponse that the client gets.</param>
+    /// <param name="tableLookup">A query for the schema and the table that the error names; null for none.</param>
+    /// <param name="composeError">Gets the fields of the server's error, and returns the ErrorResponse for the client.</param>
     /// <param name="endsConnection">Whether the error is fatal.</param>
-    public static PostgresInjection Create(ErrorSite site, byte[] error, bool endsConnection)
+    public static PostgresInjection Create(
+        ErrorSite site, string? tableLookup, Func<ReadOnlySpan<byte>, byte[]> composeError, bool endsConnection)
     {
         var request = site.Bytes.Span;
         var statement = site.Statement;
@@ -40,55 +39,59 @@ internal sealed class PostgresInjection : ErrorInjection
         if (message[0] == 'Q')
         {
             var index = site.Request.NewStatements.Take(site.Indexes[0]).Count(earlier => earlier.TextIndex == statement.TextIndex);
-            var failing = isCommit ? $"ROLLBACK;CLOSE {Marker}" : $"CLOSE {Marker}";
+            var failure = tableLookup is null ? $"CLOSE {Marker}" : WriteFailure(tableLookup);
+            var failing = isCommit ? $"ROLLBACK;{failure}" : failure;
             var sql = SqlRewriting.ReplaceStatement(message[HeaderLength..^1], hasBackslashEscapes: false, index, failing);
             replacement = Compose('Q', [.. sql, 0]);
             hiddenCount = isCommit ? 1 : 0;
         }
         else
         {
-            byte[][] rollback = isCommit ? ComposeRollback() : [];
-            replacement = [.. rollback.SelectMany(part => part), .. Compose('E', $"{Marker}\0\0\0\0\0")];
-            hiddenCount = rollback.Length;
+            byte[][] rollback = isCommit ? ComposeExecution("ROLLBACK") : [];
+            byte[][] failure = tableLookup is null
+                ? [Compose('E', $"{Marker}\0\0\0\0\0")]
+                : ComposeExecution(WriteFailure(tableLookup))[..^1];
+            replacement = [.. rollback.Concat(failure).SelectMany(part => part)];
+            hiddenCount = rollback.Length + failure.Length - 1;
         }
 
-        return new PostgresInjection([.. request[..range.Start], .. replacement, .. request[range.End..]], error, hiddenCount)
+        return new PostgresInjection([.. request[..range.Start], .. replacement, .. request[range.End..]], composeError, hiddenCount)
         {
             EndsConnection = endsConnection,
         };
     }
 
-    public override bool TryRewrite(ref ReadOnlySpan<byte> data, IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
+    protected override bool Forward(ReadOnlySpan<byte> message, IBufferWriter<byte> toClient)
     {
-        while (!data.IsEmpty)
+        var type = (char)message[0];
+        if (type == 'E' && IsOwnError(message[HeaderLength..]))
         {
-            var received = data;
-            var isComplete = _scanner.TryReadMessage(ref data, HeaderLength, GetLength);
-            _message.Write(received[..^data.Length]);
-            if (!isComplete)
-            {
-                return false;
-            }
-
-            var hasEnded = Forward(_message.WrittenSpan, toClient);
-            _message.ResetWrittenCount();
-            if (hasEnded)
-            {
-                return true;
-            }
+            toClient.Write(_composeError(message[HeaderLength..]));
+            WasInjected = true;
+            return true;
         }
 
-        return false;
+        if (type is '1' or '2' or '3' or 'C')
+        {
+            _confirmations.Enqueue(message.ToArray());
+            ForwardConfirmations(toClient, keptCount: _hiddenCount);
+            return false;
+        }
+
+        // Notices, parameters and notifications may come at any time.
+        if (type is not ('N' or 'S' or 'A'))
+        {
+            ForwardConfirmations(toClient, keptCount: 0);
+        }
+
+        toClient.Write(message);
+        return type is 'E' or 'Z';
     }
 
-    /// <summary>Each of these gets one confirmation. They have names, so that the client's unnamed statement and portal stay.</summary>
-    private static byte[][] ComposeRollback() =>
-    [
-        Compose('P', $"{Marker}_rollback\0ROLLBACK\0\0\0"),
-        Compose('B', $"{Marker}_rollback\0{Marker}_rollback\0\0\0\0\0\0\0"),
-        Compose('E', $"{Marker}_rollback\0\0\0\0\0"),
-        Compose('C', $"S{Marker}_rollback\0"),
-    ];
+    /// <summary>Returns a statement that fails like a missing cursor, and names the table that a query finds.</summary>
+    private static string WriteFailure(string tableLookup) =>
+        $"DO $$ DECLARE s text; t text; BEGIN {tableLookup} INTO s, t; "
+        + $"RAISE SQLSTATE '{InvalidCursorName}' USING MESSAGE = '{Marker}', SCHEMA = s, TABLE = t; END $$";
 
     /// <summary>Returns the Query or Execute that runs a text.</summary>
     private static Range FindMessage(ReadOnlySpan<byte> request, int textIndex)
@@ -110,34 +113,6 @@ internal sealed class PostgresInjection : ErrorInjection
 
     private static bool IsOwnError(ReadOnlySpan<byte> fields) =>
         FindField(fields, 'C') == InvalidCursorName && FindField(fields, 'M')?.Contains(Marker, StringComparison.Ordinal) == true;
-
-    /// <returns>Whether the server has got as far as it will.</returns>
-    private bool Forward(ReadOnlySpan<byte> message, IBufferWriter<byte> toClient)
-    {
-        var type = (char)message[0];
-        if (type == 'E' && IsOwnError(message[HeaderLength..]))
-        {
-            toClient.Write(_error);
-            WasInjected = true;
-            return true;
-        }
-
-        if (type is '1' or '2' or '3' or 'C')
-        {
-            _confirmations.Enqueue(message.ToArray());
-            ForwardConfirmations(toClient, keptCount: _hiddenCount);
-            return false;
-        }
-
-        // Notices, parameters and notifications may come at any time.
-        if (type is not ('N' or 'S' or 'A'))
-        {
-            ForwardConfirmations(toClient, keptCount: 0);
-        }
-
-        toClient.Write(message);
-        return type is 'E' or 'Z';
-    }
 
     private void ForwardConfirmations(IBufferWriter<byte> toClient, int keptCount)
     {

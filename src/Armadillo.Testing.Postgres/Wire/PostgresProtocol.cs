@@ -1,10 +1,11 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Wire;
 
 /// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
-public sealed class PostgresProtocol : IWireProtocol
+public sealed class PostgresProtocol : ICancellingProtocol
 {
     /// <inheritdoc/>
     string IWireProtocol.PlainTextSettings => "SSL Mode=Disable";
@@ -20,5 +21,15 @@ public sealed class PostgresProtocol : IWireProtocol
     };
 
     /// <inheritdoc/>
+    ServerError ICancellingProtocol.CancellationError { get; } =
+        new PostgresError("cancellation", "57014", static _ => "canceling statement due to user request");
+
+    /// <inheritdoc/>
     public ProtocolReader CreateReader() => new PostgresReader();
+
+    /// <summary>The server closes the connection of a CancelRequest without a response.</summary>
+    ErrorInjection? ICancellingProtocol.InterceptCancellation(ProtocolRequest request, ProtocolReader reader, ProtocolReader waiting) =>
+        reader is PostgresReader own && waiting is PostgresReader other && own.Cancels(other)
+            ? ErrorInjection.CreateImmediate(substitute: default, response: default, endsConnection: true)
+            : null;
 }

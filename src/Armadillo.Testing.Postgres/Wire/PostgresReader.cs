@@ -12,6 +12,7 @@ namespace Armadillo.Testing.Postgres.Wire;
 /// </summary>
 internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
 {
+    private const int CancelRequest = 80877102;
     private const int SslRequest = 80877103;
     private const int GssRequest = 80877104;
     private const int MaxStartupLength = 10_000;
@@ -31,6 +32,10 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
     /// <summary>The parameters of each portal.</summary>
     private readonly Dictionary<string, List<StatementValue>> _values = [];
 
+
+    /// <summary>The process ID and the secret with which a client can cancel a statement of this connection.</summary>
+    private byte[]? _key;
+    private byte[]? _cancelledKey;
     private bool _hasStarted;
     private bool _awaitsEncryptionChoice;
     private bool _isLoggedIn;
@@ -101,6 +106,9 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
         return null;
     }
 
+    /// <summary>Returns whether this connection was opened to cancel the statement of another.</summary>
+    public bool Cancels(PostgresReader other) => _cancelledKey is not null && _cancelledKey.AsSpan().SequenceEqual(other._key);
+
     private static long GetStartupLength(ReadOnlySpan<byte> header)
     {
         var length = BinaryPrimitives.ReadInt32BigEndian(header);
@@ -115,8 +123,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
     private static bool ReportsDuplicate(ReadOnlySpan<byte> notice) =>
         FindField(notice, 'C') is "42P07" or "42P06" or "42710" && FindField(notice, 'W') is null;
 
-    /// <summary>A client that names no database gets that of its user.</summary>
-    private static string? FindDatabase(ReadOnlySpan<byte> startupParameters)
+    private static Dictionary<string, string> ReadParameters(ReadOnlySpan<byte> startupParameters)
     {
         var parameters = new Dictionary<string, string>(StringComparer.Ordinal);
         while (!startupParameters.IsEmpty)
@@ -124,7 +131,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
             parameters[TakeString(ref startupParameters, out _)] = TakeString(ref startupParameters, out _);
         }
 
-        return parameters.GetValueOrDefault("database") is { Length: > 0 } database ? database : parameters.GetValueOrDefault("user");
+        return parameters;
     }
 
     private ProtocolRequest? ReadStartup(ref ReadOnlySpan<byte> data)
@@ -134,10 +141,25 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
             return null;
         }
 
-        _awaitsEncryptionChoice = BinaryPrimitives.ReadInt32BigEndian(_requests.Kept[4..]) is SslRequest or GssRequest;
-        _hasStarted = !_awaitsEncryptionChoice;
-        Database = FindDatabase(_requests.Kept[8..]);
-        return ProtocolRequest.Passing;
+        var code = BinaryPrimitives.ReadInt32BigEndian(_requests.Kept[4..]);
+        _awaitsEncryptionChoice = code is SslRequest or GssRequest;
+        if (_awaitsEncryptionChoice)
+        {
+            return ProtocolRequest.Passing;
+        }
+
+        _hasStarted = true;
+        if (code == CancelRequest)
+        {
+            _cancelledKey = _requests.Kept[8..].ToArray();
+            return NeedsWholeRequests ? ProtocolRequest.CreatePassing("cancel", StatementRoles.None, "") : ProtocolRequest.Passing;
+        }
+
+        // A client that names no database gets that of its user.
+        var parameters = ReadParameters(_requests.Kept[8..]);
+        var user = parameters.GetValueOrDefault("user");
+        Database = parameters.GetValueOrDefault("database") is { Length: > 0 } database ? database : user;
+        return NeedsWholeRequests ? ProtocolRequest.CreatePassing("login", StatementRoles.Login, user ?? "") : ProtocolRequest.Passing;
     }
 
     private ProtocolRequest? ReadClientMessage(char type, ReadOnlySpan<byte> body)
@@ -237,6 +259,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
         switch (type)
         {
             case 'K':
+                _key = body.ToArray();
                 _sql.SessionId = BinaryPrimitives.ReadInt32BigEndian(body);
                 break;
             case 'C':

@@ -144,22 +144,24 @@ public sealed class ServerPointTests(ForeignServer foreign) : IClassFixture<Fore
     }
 
     [Fact]
-    public async Task A_miss_says_that_a_name_has_no_schema_and_leaves_out_what_the_driver_asks()
+    public async Task A_miss_explains_schemas_and_routines_and_leaves_out_what_the_driver_asks()
     {
         await using var tests = new TestSeries<ObservedBank>(() => new());
 
         var (_, problems) = await tests.TryRunAsync(
             async () =>
             {
-                await tests.Fixture.Server.Instance.FailurePoints.SetAsync(Requests.Writing("public.orders"), PostgresErrors.Deadlock);
+                await tests.Fixture.Server.Instance.FailurePoints.SetAsync(Requests.Writing("shop.orders"), PostgresErrors.Deadlock);
                 await using var source = NpgsqlDataSource.Create(tests.Fixture.ConnectionString);
                 await using var connection = await source.OpenConnectionAsync();
                 await RunAsync(connection, Order);
+                await ObserveAsync(() => RunAsync(connection, "CALL place()"));
             },
             [tests.Fixture]);
 
         var message = Assert.Single(problems).Message;
-        Assert.Contains("Name a table without its schema and quotes.", message, StringComparison.Ordinal);
+        Assert.Contains("If the statements do not name that schema", message, StringComparison.Ordinal);
+        Assert.Contains("a routine such as place. Select its call by its name", message, StringComparison.Ordinal);
         Assert.DoesNotContain("SELECT", message, StringComparison.Ordinal);
     }
 

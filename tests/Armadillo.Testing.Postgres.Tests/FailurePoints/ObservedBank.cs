@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Npgsql;
 
@@ -52,6 +53,20 @@ public sealed class ObservedBank() : PostgresFixture(SqlMigration.FromSql(Schema
         SELECT format('%s orders, %s payments, %s accounts', (SELECT count(*) FROM orders), (SELECT count(*) FROM payments), count(*))
         FROM accounts
         """);
+
+    /// <summary>Sends each request as a simple query, which Npgsql never does with the text of a user.</summary>
+    public static async Task<string> RunPsqlAsync(TestDatabase database, string[] requests)
+    {
+        string[] arguments =
+            [database.Url, "-XAt", "-v", "VERBOSITY=sqlstate", "-o", "/dev/stderr", .. requests.SelectMany(sql => (string[])["-c", sql])];
+        using var psql = Process.Start(new ProcessStartInfo(Prerequisites.GetPath("psql"), arguments) { RedirectStandardError = true })!;
+        var output = await psql.StandardError.ReadToEndAsync();
+        await psql.WaitForExitAsync();
+
+        // Only the server's own commit reports its tag before a deferred trigger has failed it.
+        var lines = output.Split('\n').Where(line => line.StartsWith("ERROR", StringComparison.Ordinal) || line == "ROLLBACK");
+        return string.Join('\n', lines);
+    }
 
     protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true, Superuser = true };
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.RequestFailures;
 using Npgsql;
@@ -33,7 +32,7 @@ public sealed class StatementShapeTests(TestDatabase database) : IClassFixture<O
                 _seen.Add(await ObserveAsync(() => RunAsync(connection, sql)));
             }
         });
-        await CompareAsync(moment, async _ => _seen.Add(await RunPsqlAsync(requests)));
+        await CompareAsync(moment, async _ => _seen.Add(await RunPsqlAsync(database, requests)));
     }
 
     [Fact]
@@ -116,19 +115,5 @@ public sealed class StatementShapeTests(TestDatabase database) : IClassFixture<O
         _seen.Add(await ReadRowsAsync(database));
         await database.ExecuteAsync("TRUNCATE orders, payments, traps; ALTER SEQUENCE sprung RESTART");
         return [.. _seen];
-    }
-
-    /// <summary>Sends each request as a simple query, which Npgsql never does with the text of a user.</summary>
-    private async Task<string> RunPsqlAsync(string[] requests)
-    {
-        string[] arguments =
-            [database.Url, "-XAt", "-v", "VERBOSITY=sqlstate", "-o", "/dev/stderr", .. requests.SelectMany(sql => (string[])["-c", sql])];
-        using var psql = Process.Start(new ProcessStartInfo(Prerequisites.GetPath("psql"), arguments) { RedirectStandardError = true })!;
-        var output = await psql.StandardError.ReadToEndAsync();
-        await psql.WaitForExitAsync();
-
-        // Only the server's own commit reports its tag before a deferred trigger has failed it.
-        var lines = output.Split('\n').Where(line => line.StartsWith("ERROR", StringComparison.Ordinal) || line == "ROLLBACK");
-        return string.Join('\n', lines);
     }
 }

@@ -1,11 +1,8 @@
-using System.Threading.Channels;
 using Armadillo.Testing.Postgres.Tests.FailurePoints;
 using Armadillo.Testing.RequestFailures;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;
 
@@ -14,23 +11,11 @@ namespace Armadillo.Testing.Postgres.Tests.Recordings;
 [Needs("pgbouncer")]
 public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<ObservedBank>, IAsyncLifetime
 {
-    private readonly Channel<Action> _jobs = Channel.CreateUnbounded<Action>();
-    private IHost? _host;
+    private WorkerHost _worker = null!;
 
-    public async Task InitializeAsync()
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Configuration["Database"] = database.ConnectionString;
-        builder.Services.AddHostedService(_ => new Worker(_jobs));
-        _host = builder.Build();
-        await _host.StartAsync();
-    }
+    public async Task InitializeAsync() => _worker = await WorkerHost.StartAsync(database.ConnectionString);
 
-    public async Task DisposeAsync()
-    {
-        await _host!.StopAsync();
-        _host.Dispose();
-    }
+    public Task DisposeAsync() => _worker.DisposeAsync().AsTask();
 
     [Theory]
     [InlineData(false, 1, 3)]
@@ -38,7 +23,7 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
     public async Task A_transaction_of_a_worker_is_left_out_with_its_untraced_commit(bool includes, int count, int backgroundCount)
     {
         var sent = await database.RecordRequestsAsync(
-            () => Task.WhenAll(database.ExecuteAsync(Order), RunInWorkerAsync(PayAsync)), new() { IncludeBackgroundWork = includes });
+            () => Task.WhenAll(database.ExecuteAsync(Order), _worker.RunAsync(PayAsync)), new() { IncludeBackgroundWork = includes });
 
         Assert.Equal((count, backgroundCount, includes), (sent.Count, sent.BackgroundCount, sent.MayIncludeBackgroundWork));
 
@@ -69,7 +54,7 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
     {
         await using var source = NpgsqlDataSource.Create($"{database.ConnectionString};Multiplexing=true;Maximum Pool Size=1");
 
-        var sent = await database.RecordRequestsAsync(() => Task.WhenAll(RunInWorkerAsync(() => SendAsync(Payment)), SendAsync(Order)));
+        var sent = await database.RecordRequestsAsync(() => Task.WhenAll(_worker.RunAsync(() => SendAsync(Payment)), SendAsync(Order)));
 
         Assert.Equal(100, sent.Where(Requests.Writing("orders")).Count);
 
@@ -107,23 +92,5 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
 
         await app.StopAsync();
         Assert.Single(sent);
-    }
-
-    private async Task RunInWorkerAsync(Func<Task> job)
-    {
-        var started = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await _jobs.Writer.WriteAsync(() => started.SetResult(job()));
-        await started.Task.Unwrap();
-    }
-
-    private sealed class Worker(ChannelReader<Action> jobs) : BackgroundService
-    {
-        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-        {
-            await foreach (var job in jobs.ReadAllAsync(stoppingToken))
-            {
-                job();
-            }
-        }
     }
 }

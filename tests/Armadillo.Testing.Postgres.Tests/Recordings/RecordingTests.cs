@@ -104,7 +104,8 @@ public sealed class DatabaseRecordingTests(ObservedBank bank, TestDatabase datab
     {
         var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(Order));
 
-        Assert.Throws<ArgumentException>(() => sent.AssertAtMost(0, Requests.Writing("public.orders")));
+        Assert.Throws<ArgumentException>(() => sent.AssertAtMost(0, Requests.Writing("shop.orders")));
+        Assert.Single(sent.Where(Requests.Writing("public.orders")));
     }
 
     [Theory]

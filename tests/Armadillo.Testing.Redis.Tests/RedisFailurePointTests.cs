@@ -15,7 +15,7 @@ public sealed class ObservedRedis : RedisFixture
 }
 
 /// <summary>Provokes each error for real, and then injects it.</summary>
-public sealed class RedisFailurePointTests(RedisServer server, TestRedis database) : IClassFixture<ObservedRedis>
+public sealed partial class RedisFailurePointTests(RedisServer server, TestRedis database) : IClassFixture<ObservedRedis>
 {
     public static TheoryData<string, string, RedisProtocol> Errors => new()
     {

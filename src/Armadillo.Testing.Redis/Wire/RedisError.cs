@@ -1,7 +1,6 @@
-using System.Buffers;
-using System.Text;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Injection;
+using Armadillo.Testing.Redis.Protocol;
 
 namespace Armadillo.Testing.Redis.Wire;
 
@@ -10,15 +9,22 @@ namespace Armadillo.Testing.Redis.Wire;
 /// same consequence for a transaction. See <c>processCommand</c> and <c>rejectCommand</c> in Redis's server.c.
 /// </summary>
 /// <param name="text">The error, which begins with its code.</param>
-/// <param name="refuses">Gets the name of a command and whether it is queued, and returns whether the server can refuse it so.</param>
-internal sealed class RedisError(string text, Func<string, bool, bool> refuses) : ServerError(text.Split(' ')[0])
+/// <param name="refuses">Gets the flags of a command and whether it is queued, and returns whether the server can refuse it so.</param>
+internal sealed class RedisError(string text, Func<CommandTraits, bool, bool> refuses) : ServerError(text.Split(' ')[0])
 {
     public override string ServerKind => "Redis";
 
-    /// <summary>Whether a script gets the error only at its first write, and not before it runs. Default: no.</summary>
+    /// <summary>Whether a script gets the error only at one of its commands, and not before it runs. Default: no.</summary>
     public bool IsRaisedInScripts { get; init; }
 
     public override bool BelongsTo(IWireProtocol? protocol) => protocol is RedisProtocol;
+
+    public override Task PrepareAsync(
+        IWireProtocol protocol, Uri endpoint, IReadOnlyDictionary<string, string> access, CancellationToken cancellationToken)
+    {
+        var address = new RedisAddress(endpoint, access.GetValueOrDefault("user"), access.GetValueOrDefault("password"));
+        return ((RedisProtocol)protocol).Commands.LoadAsync(address, cancellationToken);
+    }
 
     public override string? FindReasonToIgnore(ErrorSite site)
     {
@@ -33,9 +39,10 @@ internal sealed class RedisError(string text, Func<string, bool, bool> refuses) 
             return "its transaction had failed before";
         }
 
+        var commands = ((RedisReader)site.Reader).Protocol.Commands;
         var isRefused = request.Command == "EXEC"
-            ? request.QueuedCommands.Any(command => refuses(command, false))
-            : refuses(request.Command, request.IsQueued);
+            ? request.QueuedCommands.Any(command => refuses(commands.Find(command), false))
+            : refuses(ScriptTrial.FindDeclaredTraits(site) ?? commands.Find(request.Command, request.Argument), request.IsQueued);
         return isRefused ? null : $"Redis never responds to it with {this}";
     }
 
@@ -44,44 +51,29 @@ internal sealed class RedisError(string text, Func<string, bool, bool> refuses) 
         var request = (RedisRequest)site.Request;
         if (request.Command == "EXEC")
         {
-            return new Injection("DISCARD", $"EXECABORT Transaction discarded because of: {text}");
+            return new ReplyInjection($"EXECABORT Transaction discarded because of: {text}", new Command("DISCARD"));
         }
 
-        if (IsRaisedInScripts && request.IsQueued && CommandKinds.IsScript(request.Command))
+        if (!request.HasResponse)
         {
-            throw new NotSupportedException($"within MULTI, a script gets {this} only while EXEC runs the other commands");
+            // Among the messages of a subscriber, the reply to a substitute could not be recognized.
+            return ErrorInjection.CreateImmediate(substitute: default, ReplyInjection.ComposeError(text), endsConnection: false);
         }
 
-        return new Injection("ARMADILLO_FAILURE_POINT", text);
-    }
-
-    private sealed class Injection(string command, string error)
-        : ErrorInjection(Encoding.ASCII.GetBytes(FormattableString.Invariant($"*1\r\n${command.Length}\r\n{command}\r\n")))
-    {
-        private readonly RespScanner _scanner = new();
-        private bool _isWithinPush;
-
-        public override bool TryRewrite(ref ReadOnlySpan<byte> data, IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
+        if (IsRaisedInScripts && CommandKinds.IsScript(request.Command))
         {
-            while (!data.IsEmpty)
+            var withoutFlags = new CommandTraits(request.Command, Writes: false, NeedsMemory: false, RunsWhileLoading: false);
+            if (request.IsQueued && !refuses(withoutFlags, true))
             {
-                // The first byte of a value is its type, and a push is no reply.
-                var received = data;
-                _isWithinPush = _scanner.IsIncomplete ? _isWithinPush : data[0] == '>';
-                var isComplete = _scanner.TryRead(ref data);
-                if (_isWithinPush)
-                {
-                    toClient.Write(received[..^data.Length]);
-                }
-                else if (isComplete)
-                {
-                    toClient.Write(Encoding.UTF8.GetBytes($"-{error}\r\n"));
-                    WasInjected = true;
-                    return true;
-                }
+                throw new NotSupportedException($"within MULTI, a script gets {this} only while EXEC runs the other commands");
             }
 
-            return false;
+            if (!request.IsQueued && ScriptTrial.TryCreate(site, text, command => refuses(command, false)) is { } trial)
+            {
+                return trial;
+            }
         }
+
+        return new ReplyInjection(text, new Command(ReplyInjection.Marker));
     }
 }

@@ -5,8 +5,12 @@ namespace Armadillo.Testing.Redis.Wire;
 /// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
 public sealed class RedisProtocol : IWireProtocol
 {
-    private readonly PublishingScripts _scripts = new();
+    internal PublishingScripts PublishingScripts { get; } = new();
+
+    internal ScriptTexts Scripts { get; } = new();
+
+    internal CommandTable Commands { get; } = new();
 
     /// <inheritdoc/>
-    public ProtocolReader CreateReader() => new RedisReader(_scripts);
+    public ProtocolReader CreateReader() => new RedisReader(this);
 }

@@ -5,7 +5,7 @@ using Armadillo.Testing.Protocols.Injection;
 namespace Armadillo.Testing.Redis.Wire;
 
 /// <summary>Reads one connection.</summary>
-internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, IFailurePointReader
+internal sealed class RedisReader(RedisProtocol protocol) : ProtocolReader, IFailurePointReader
 {
     private const int MaxNames = 6;
     private const int MaxQueuedCommands = 100;
@@ -29,6 +29,14 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
     private List<string>? _queuedWrites;
     private bool _usesResp3;
     private bool _isSubscribed;
+    private long _commandCount;
+
+    public RedisProtocol Protocol => protocol;
+
+    /// <summary>Null unless a failure point has refused the password of the connection.</summary>
+    public Lockout? Lockout { get; set; }
+
+    public bool AmendsTraffic => Lockout is not null;
 
     public string? Database { get; private set; } = "0";
 
@@ -57,13 +65,21 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
             throw new InvalidDataException($"it uses {command}");
         }
 
+        _commandCount++;
+        if (_requests.Script is { } script)
+        {
+            protocol.Scripts.Add(script);
+        }
+
         FollowDatabase(command, words);
         _usesResp3 |= command == "HELLO" && IsWord(words, 1, "3");
         if (command.EndsWith("SUBSCRIBE", StringComparison.Ordinal))
         {
             // RESP2 has no way to tell replies from messages afterwards.
             _isSubscribed = !_usesResp3;
-            return ProtocolRequest.Passing;
+            return NeedsWholeRequests && !command.Contains("UNSUB", StringComparison.Ordinal)
+                ? CreateSubscription(command, words)
+                : ProtocolRequest.Passing;
         }
 
         if (_isSubscribed)
@@ -90,6 +106,15 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
 
         return null;
     }
+
+    public byte[] Amend(ProtocolRequest request, byte[] bytes) => Lockout?.Refuse(request) ?? bytes;
+
+    public ReadOnlySpan<byte> AmendResponse(ReadOnlySpan<byte> data) => Lockout!.ReplaceReplies(data);
+
+    /// <summary>StackExchange.Redis uses a key and a channel of its own, and tries a write if it may not ask for the role.</summary>
+    private static bool IsOfDriver(IReadOnlyList<string> words) =>
+        (words.Count > 1 && words[1].StartsWith("__Booksleeve_", StringComparison.Ordinal))
+        || words is ["SET", _, "replica-read-only" or "replica_read_only" or "slave-read-only", "PX", "1", "NX"];
 
     private static bool IsWord(IReadOnlyList<string> words, int index, string word) =>
         index < words.Count && words[index].Equals(word, StringComparison.OrdinalIgnoreCase);
@@ -139,10 +164,10 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
 
     private Func<IReadOnlyList<RequestStatement>> ReadWithKeysLater(string command, IReadOnlyList<string> words)
     {
-        return NeedsDetails ? Capture(command, [.. words, .. _requests.FurtherStrings]) : ReadUnknown;
+        return NeedsDetails ? Capture(command, [.. words, .. _requests.FurtherStrings], GetRoles(command)) : ReadUnknown;
 
-        static Func<IReadOnlyList<RequestStatement>> Capture(string name, string[] all) =>
-            () => [CommandStatements.ReadWithKeys(name, all)];
+        static Func<IReadOnlyList<RequestStatement>> Capture(string name, string[] all, StatementRoles roles) =>
+            () => [CommandStatements.ReadWithKeys(name, all) with { Roles = roles }];
     }
 
     private Func<IReadOnlyList<RequestStatement>> ReadLater(string command, IReadOnlyList<string> words)
@@ -152,17 +177,41 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
         static Func<IReadOnlyList<RequestStatement>> Capture(string name, string[] copy) => () => [CommandStatements.Read(name, copy)];
     }
 
+    private StatementRoles GetRoles(string command)
+    {
+        var login = _commandCount == 1 ? StatementRoles.Login | StatementRoles.Authentication : StatementRoles.None;
+        return command == "PING" ? login | StatementRoles.Ping : login;
+    }
+
+    private RedisRequest CreateSubscription(string command, IReadOnlyList<string> words)
+    {
+        var statement = new RequestStatement(StatementOperation.Session)
+        {
+            Source = string.Join(' ', words),
+            Roles = GetRoles(command) | (IsOfDriver(words) ? StatementRoles.None : StatementRoles.Subscription),
+            Subjects = [.. words.Skip(1), .. _requests.FurtherStrings],
+        };
+        return new RedisRequest(RequestKind.Session, command)
+        {
+            Command = command,
+            HasResponse = false,
+            IsOnlyRecorded = true,
+            ReadStatements = () => [statement],
+        };
+    }
+
     private RedisRequest CreateRequest(string command, IReadOnlyList<string> words, string? effect)
     {
         var kind = CommandKinds.GetKind(command);
-        if (kind == RequestKind.Session || (words.Count > 1 && words[1].StartsWith("__Booksleeve_", StringComparison.Ordinal)))
+        if (kind == RequestKind.Session || IsOfDriver(words))
         {
-            // The arguments may be a password. StackExchange.Redis reads a key of its own when it connects.
+            // The arguments may be a password.
+            var roles = GetRoles(command);
             return new RedisRequest(RequestKind.Session, command)
             {
                 Command = command,
                 IsIndependent = !CommandKinds.UsesConnectionState(command),
-                ReadStatements = static () => [new RequestStatement(StatementOperation.Session)],
+                ReadStatements = () => [new RequestStatement(StatementOperation.Session) { Roles = roles }],
             };
         }
 
@@ -170,6 +219,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
         return new RedisRequest(kind, GetName(command, words))
         {
             Command = command,
+            Argument = words.ElementAtOrDefault(1),
             Text = string.Join(' ', words.Select(Shorten)),
             MayHaveEffect = kind == RequestKind.Write,
             MayWait = mayWait,
@@ -184,12 +234,12 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
 
     private string? FindRowlessEffect(string command, IReadOnlyList<string> words)
     {
-        var sendsPublishingScript = _requests.Script is { } script && scripts.Add(script);
+        var sendsPublishingScript = _requests.Script is { } script && protocol.PublishingScripts.Add(script);
         return command switch
         {
             "PUBLISH" or "SPUBLISH" or "FT.CREATE" or "FT.ALTER" or "FT.DROPINDEX" => GetName(command, words),
             "EVAL" when sendsPublishingScript => ScriptEffect,
-            "EVALSHA" when words.Count > 1 && scripts.Contains(words[1]) => ScriptEffect,
+            "EVALSHA" when words.Count > 1 && protocol.PublishingScripts.Contains(words[1]) => ScriptEffect,
             _ => null,
         };
     }
@@ -246,6 +296,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
         return new RedisRequest(RequestKind.Session, command)
         {
             Command = command,
+            Argument = words.ElementAtOrDefault(1),
             IsQueued = isQueued,
             IsDeferred = isQueued,
             TransactionKey = writes,

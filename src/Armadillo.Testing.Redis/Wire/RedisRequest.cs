@@ -8,6 +8,9 @@ internal sealed class RedisRequest(RequestKind kind, string name) : ProtocolRequ
     /// <summary>Its name, in upper case.</summary>
     public required string Command { get; init; }
 
+    /// <summary>The beginning of its first argument, which may be a subcommand or the hash of a script.</summary>
+    public string? Argument { get; init; }
+
     /// <summary>Whether an empty reply means that it has changed nothing.</summary>
     public bool IsConditional { get; init; }
 

@@ -4,24 +4,26 @@ using Armadillo.Testing.Protocols;
 namespace Armadillo.Testing.RabbitMq.Wire;
 
 /// <summary>What a reader remembers of one channel: its consumers, deliveries and transaction, and the message being sent.</summary>
-internal sealed class AmqpChannel
+internal sealed class AmqpChannel(ushort number)
 {
     private const int MaxNames = 6;
-    private const int MaxEntries = 10_000;
-
-    /// <summary>The queue of each consumer that acknowledges, by its tag.</summary>
-    private readonly Dictionary<string, string> _consumers = [];
-
-    /// <summary>The queue of each delivery that is not acknowledged.</summary>
-    private readonly Dictionary<long, string> _deliveries = [];
-
-    /// <summary>The queue of the consumer that the broker has not confirmed yet.</summary>
-    private string? _newConsumer;
 
     /// <summary>What the next commit makes last; null when the channel has no transactions.</summary>
     private List<ProtocolRequest>? _uncommitted;
 
     private ContentBuffer? _uncommittedMessages;
+
+    public ushort Number => number;
+
+    /// <summary>Whether the broker ignores what still arrives.</summary>
+    public bool IsClosedByBroker { get; set; }
+
+    public bool HasTransactions => _uncommitted is not null;
+
+    /// <summary>Null when the broker confirms no publishes.</summary>
+    public Confirmations? Confirmations { get; set; }
+
+    public Deliveries Deliveries { get; private set; } = new();
 
     public int ConsumerCount { get; set; }
 
@@ -42,65 +44,43 @@ internal sealed class AmqpChannel
 
     public long MissingBytes { get; set; }
 
-    /// <summary>The queue of the last <c>basic.get</c>; null when its message needs no acknowledgement.</summary>
-    public string? QueueOfGet { get; set; }
-
-    /// <param name="queue">Its queue.</param>
-    /// <param name="tag">Its tag; empty when the broker chooses it.</param>
-    /// <param name="acknowledges">Whether its deliveries need an acknowledgement.</param>
-    public void AddConsumer(string queue, string tag, bool acknowledges)
+    public void Close()
     {
-        _newConsumer = acknowledges ? queue : null;
-        NameConsumer(tag);
-    }
-
-    public void NameConsumer(string tag)
-    {
-        if (_newConsumer is not null && _consumers.Count < MaxEntries)
-        {
-            _consumers[tag] = _newConsumer;
-        }
-    }
-
-    /// <param name="consumer">The tag of the consumer; null for the response to a <c>basic.get</c>.</param>
-    /// <param name="number">The delivery tag.</param>
-    public void AddDelivery(string? consumer, long number)
-    {
-        var queue = consumer is null ? QueueOfGet : _consumers.GetValueOrDefault(consumer);
-        if (queue is not null && _deliveries.Count < MaxEntries)
-        {
-            _deliveries[number] = queue;
-        }
+        ConsumerCount = 0;
+        Deliveries = new Deliveries();
+        Body = new ContentBuffer();
+        (_uncommitted, _uncommittedMessages) = (null, null);
     }
 
     /// <returns>The effect of an acknowledgement or a rejection.</returns>
-    public ProtocolRequest Settle(string name, long number, bool isMultiple)
+    public ProtocolRequest Settle(string name, long tag, bool isMultiple)
     {
-        _deliveries.Remove(number, out var queue);
-        if (isMultiple)
-        {
-            _deliveries.Keys.Where(other => other < number || number == 0).ToList().ForEach(other => _deliveries.Remove(other));
-        }
-
-        var pattern = $"{name} {queue}".TrimEnd();
+        var brokersTag = Deliveries.FindBrokersTag(tag, isMultiple);
+        var receiver = Deliveries.Settle(tag, isMultiple);
+        var queue = receiver?.Queue ?? "";
+        var pattern = $"{name} {RequestNames.Generalize(queue)}".TrimEnd();
         var text = isMultiple ? $"{pattern} (multiple)" : pattern;
-        return Apply(new ProtocolRequest(RequestKind.Write, name)
+        return Apply(new Settlement(name)
         {
+            Tag = brokersTag,
+            IsMultiple = isMultiple,
+            Receiver = receiver,
             Text = text,
             ShortText = text,
             Pattern = pattern,
             MayHaveEffect = true,
             HasResponse = false,
             Footprint = new RequestFootprint([], []) { IsComplete = true },
-            ReadStatements = AmqpStatements.Write,
+            ReadStatements = () => AmqpStatements.Settle(queue),
         });
     }
 
     public ProtocolRequest EndPublish()
     {
         var route = Route;
-        return Apply(new ProtocolRequest(RequestKind.Write, Publish)
+        return Apply(new Publication(Publish)
         {
+            Number = Confirmations?.Count(),
             MayHaveEffect = true,
             HasResponse = false,
             Content = Body.ToString(),

@@ -1,7 +1,8 @@
+using System.Buffers;
 using System.Buffers.Binary;
-using System.Text;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Injection;
+using static Armadillo.Testing.RabbitMq.Wire.AmqpFrames;
 
 namespace Armadillo.Testing.RabbitMq.Wire;
 
@@ -11,49 +12,26 @@ namespace Armadillo.Testing.RabbitMq.Wire;
 /// </summary>
 internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
 {
-    private const int HeaderLength = 7;
-    private const byte MethodFrame = 1;
-    private const byte ContentHeaderFrame = 2;
-    private const byte BodyFrame = 3;
-
     private readonly ByteScanner _requests = new();
     private readonly ByteScanner _responses = new();
     private readonly Dictionary<ushort, AmqpChannel> _channels = [];
     private readonly RoutingChanges _routing = new();
+
+    /// <summary>The bytes that each channel still lacks of the message that the broker is sending.</summary>
+    private readonly Dictionary<ushort, long> _missingContent = [];
     private bool _hasStarted;
 
-    /// <summary>The class in the upper half, and the method in the lower one.</summary>
-    private enum Method
-    {
-        ConnectionOpen = (10 << 16) | 40,
-        ChannelClose = (20 << 16) | 40,
-        ExchangeDelete = (40 << 16) | 20,
-        ExchangeBind = (40 << 16) | 30,
-        ExchangeUnbind = (40 << 16) | 40,
-        QueueDeclare = (50 << 16) | 10,
-        QueueBind = (50 << 16) | 20,
-        QueuePurge = (50 << 16) | 30,
-        QueueDelete = (50 << 16) | 40,
-        QueueUnbind = (50 << 16) | 50,
-        Consume = (60 << 16) | 20,
-        ConsumeOk = (60 << 16) | 21,
-        Cancel = (60 << 16) | 30,
-        Publish = (60 << 16) | 40,
-        Deliver = (60 << 16) | 60,
-        Get = (60 << 16) | 70,
-        GetOk = (60 << 16) | 71,
-        Ack = (60 << 16) | 80,
-        Reject = (60 << 16) | 90,
-        Nack = (60 << 16) | 120,
-        TxSelect = (90 << 16) | 10,
-        TxCommit = (90 << 16) | 20,
-        TxRollback = (90 << 16) | 30,
-    }
+    /// <summary>Null until a failure point has changed the numbers of a channel.</summary>
+    private FrameAssembler? _amendedResponses;
 
     /// <summary>The virtual host.</summary>
     public string? Database { get; private set; }
 
     public override int ConsumerCount => _channels.Values.Sum(channel => channel.ConsumerCount);
+
+    public bool IsWithinResponse => _responses.IsIncomplete || _missingContent.Count > 0;
+
+    public bool AmendsTraffic => _amendedResponses is not null;
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
@@ -62,15 +40,19 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
             return ReadProtocolHeader(ref data);
         }
 
-        var before = data;
-        var isComplete = _requests.TryReadMessage(ref data, HeaderLength, GetLength);
-        if (NeedsDetails && _requests.Length > HeaderLength && _requests.Kept[0] == BodyFrame)
+        while (TryReadFrame(ref data))
         {
-            KeepBody(before[..^data.Length], isComplete);
+            // A message counts with its last frame, because the broker ignores one that is incomplete.
+            var frame = _requests.Kept;
+            var request = ReadFrame(frame);
+            var isPartOfMessage = frame[0] is ContentHeaderFrame or BodyFrame || GetMethod(frame) == AmqpMethod.Publish;
+            if (request is not null || !isPartOfMessage || !NeedsWholeRequests)
+            {
+                return request ?? ProtocolRequest.Passing;
+            }
         }
 
-        // A message counts with its last frame, because the broker ignores one that is incomplete.
-        return isComplete ? ReadFrame(_requests.Kept) ?? ProtocolRequest.Passing : null;
+        return null;
     }
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
@@ -78,6 +60,7 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
         while (_responses.TryReadMessage(ref data, HeaderLength, GetLength))
         {
             var frame = _responses.Kept;
+            FollowContent(frame);
             if (frame[0] == MethodFrame)
             {
                 CountConsumers(frame);
@@ -88,17 +71,35 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
         return null;
     }
 
-    private static long GetLength(ReadOnlySpan<byte> header) => HeaderLength + BinaryPrimitives.ReadUInt32BigEndian(header[3..]) + 1L;
-
-    private static Method GetMethod(ReadOnlySpan<byte> frame) => (Method)BinaryPrimitives.ReadInt32BigEndian(frame[HeaderLength..]);
-
-    private static string TakeName(ref ReadOnlySpan<byte> arguments) => RequestNames.Generalize(TakeString(ref arguments));
-
-    private static string TakeString(ref ReadOnlySpan<byte> arguments)
+    public AmqpChannel GetChannel(ReadOnlySpan<byte> frame)
     {
-        var text = Encoding.UTF8.GetString(arguments.Slice(1, arguments[0]));
-        arguments = arguments[(1 + arguments[0])..];
-        return text;
+        var number = GetChannelNumber(frame);
+        if (!_channels.TryGetValue(number, out var channel))
+        {
+            channel = _channels[number] = new AmqpChannel(number);
+        }
+
+        return channel;
+    }
+
+    public void BeginAmending() => _amendedResponses ??= new FrameAssembler();
+
+    public byte[] Amend(ProtocolRequest request, byte[] bytes) => (request as Settlement)?.Amend(bytes) ?? bytes;
+
+    public ReadOnlySpan<byte> AmendResponse(ReadOnlySpan<byte> data)
+    {
+        var amended = new ArrayBufferWriter<byte>();
+        while (_amendedResponses!.TryRead(ref data) is { } frame)
+        {
+            if (GetMethod(frame) is AmqpMethod.Ack or AmqpMethod.Nack)
+            {
+                GetChannel(frame).Confirmations?.Renumber(frame.AsSpan(ArgumentsStart));
+            }
+
+            amended.Write(frame);
+        }
+
+        return amended.WrittenSpan;
     }
 
     private static ProtocolRequest CreateEffect(string name) =>
@@ -107,7 +108,7 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
     private static ProtocolRequest ReadGet(string queue, bool removesMessage, AmqpChannel channel)
     {
         var name = RequestNames.Generalize(queue);
-        channel.QueueOfGet = removesMessage ? null : name;
+        channel.Deliveries.QueueOfGet = removesMessage ? null : queue;
         if (removesMessage)
         {
             return CreateEffect($"get {name}");
@@ -117,33 +118,45 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
         return channel.WithoutEffect(read);
     }
 
-    private ProtocolRequest? ReadMethod(Method method, ReadOnlySpan<byte> arguments, AmqpChannel channel)
+    private ProtocolRequest? ReadMethod(AmqpMethod method, ReadOnlySpan<byte> arguments, AmqpChannel channel)
     {
         // Those methods that have names begin with a reserved number.
         var names = arguments[Math.Min(arguments.Length, sizeof(short))..];
         switch (method)
         {
-            case Method.ConnectionOpen:
+            case AmqpMethod.ConnectionStartOk:
+                return CreateSelectable("login", StatementRoles.Authentication, subject: "");
+            case AmqpMethod.ConnectionOpen:
                 Database = TakeString(ref arguments);
+                return CreateSelectable("open", StatementRoles.Login, Database);
+            case AmqpMethod.ChannelOpen:
+                _channels.Remove(channel.Number);
                 return null;
-            case Method.Publish:
+            case AmqpMethod.ConfirmSelect:
+                channel.Confirmations ??= new Confirmations();
+                return null;
+            case AmqpMethod.ExchangeDeclare:
+                return CreateSelectable("declare exchange", StatementRoles.Declaration, TakeString(ref names));
+            case AmqpMethod.Publish:
                 var parts = new[] { TakeString(ref names), TakeString(ref names) }.Where(part => part.Length > 0).ToList();
                 channel.Publish = $"publish {string.Join('/', parts.Select(RequestNames.Generalize))}";
                 channel.Destination = $"publish {string.Join('/', parts)}";
                 channel.Route = parts;
                 channel.Body = new ContentBuffer();
                 return null;
-            case Method.Ack or Method.Nack or Method.Reject:
-                var isMultiple = method != Method.Reject && (arguments[sizeof(long)] & 1) != 0;
-                return channel.Settle(method == Method.Ack ? "ack" : "reject", BinaryPrimitives.ReadInt64BigEndian(arguments), isMultiple);
-            case Method.Consume:
-                channel.AddConsumer(TakeName(ref names), TakeString(ref names), acknowledges: (names[0] & 2) == 0);
-                return null;
-            case Method.Get:
+            case AmqpMethod.Ack or AmqpMethod.Nack or AmqpMethod.Reject:
+                var isMultiple = method != AmqpMethod.Reject && (arguments[sizeof(long)] & 1) != 0;
+                var verb = method == AmqpMethod.Ack ? "ack" : "reject";
+                return channel.Settle(verb, BinaryPrimitives.ReadInt64BigEndian(arguments), isMultiple);
+            case AmqpMethod.Consume:
+                var consume = Consume.Read(arguments);
+                channel.Deliveries.AddConsumer(consume);
+                return CreateSelectable("consume", StatementRoles.Subscription, consume.Queue);
+            case AmqpMethod.Get:
                 return ReadGet(TakeString(ref names), removesMessage: (names[0] & 1) != 0, channel);
-            case Method.QueuePurge or Method.QueueDelete:
-                return _routing.RemoveMessages(method == Method.QueuePurge ? "purge" : "delete", TakeString(ref names));
-            case Method.QueueDeclare:
+            case AmqpMethod.QueuePurge or AmqpMethod.QueueDelete:
+                return _routing.RemoveMessages(method == AmqpMethod.QueuePurge ? "purge" : "delete", TakeString(ref names));
+            case AmqpMethod.QueueDeclare:
                 var declared = TakeString(ref names);
                 var isExclusive = (names[0] & 4) != 0;
                 if (isExclusive)
@@ -151,23 +164,39 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
                     _routing.AddExclusiveQueue(declared);
                 }
 
-                return null;
-            case Method.QueueBind or Method.QueueUnbind:
-                return _routing.ChangeBinding(method == Method.QueueBind ? "bind" : "unbind", TakeString(ref names));
-            case Method.ExchangeBind or Method.ExchangeUnbind:
-                return RoutingChanges.Change(method == Method.ExchangeBind ? "bind exchange" : "unbind exchange", TakeString(ref names));
-            case Method.ExchangeDelete:
+                return CreateSelectable("declare", StatementRoles.Declaration, declared);
+            case AmqpMethod.QueueBind or AmqpMethod.QueueUnbind:
+                return _routing.ChangeBinding(method == AmqpMethod.QueueBind ? "bind" : "unbind", TakeString(ref names));
+            case AmqpMethod.ExchangeBind or AmqpMethod.ExchangeUnbind:
+                return RoutingChanges.Change(
+                    method == AmqpMethod.ExchangeBind ? "bind exchange" : "unbind exchange", TakeString(ref names));
+            case AmqpMethod.ExchangeDelete:
                 return RoutingChanges.Change("delete exchange", TakeString(ref names));
-            case Method.TxRollback:
+            case AmqpMethod.TxRollback:
                 return channel.Rollback();
-            case Method.TxSelect:
+            case AmqpMethod.TxSelect:
                 channel.BeginTransaction();
                 return null;
-            case Method.TxCommit:
+            case AmqpMethod.TxCommit:
                 return channel.Commit();
             default:
                 return null;
         }
+    }
+
+    private ProtocolRequest? CreateSelectable(string verb, StatementRoles role, string subject) =>
+        NeedsWholeRequests ? ProtocolRequest.CreatePassing($"{verb} {RequestNames.Generalize(subject)}".TrimEnd(), role, subject) : null;
+
+    private bool TryReadFrame(ref ReadOnlySpan<byte> data)
+    {
+        var before = data;
+        var isComplete = _requests.TryReadMessage(ref data, HeaderLength, GetLength);
+        if (NeedsDetails && _requests.Length > HeaderLength && _requests.Kept[0] == BodyFrame)
+        {
+            KeepBody(before[..^data.Length], isComplete);
+        }
+
+        return isComplete;
     }
 
     private ProtocolRequest? ReadProtocolHeader(ref ReadOnlySpan<byte> data)
@@ -213,20 +242,43 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
         return channel.MissingBytes <= 0 ? channel.EndPublish() : null;
     }
 
+    /// <summary>No method may come between the frames of a message, so an injected one waits for the end.</summary>
+    private void FollowContent(ReadOnlySpan<byte> frame)
+    {
+        var number = GetChannelNumber(frame);
+        var missing = frame[0] switch
+        {
+            ContentHeaderFrame => BinaryPrimitives.ReadInt64BigEndian(frame[ArgumentsStart..]),
+            BodyFrame => _missingContent.GetValueOrDefault(number) - (_responses.Length - HeaderLength - 1),
+            _ => GetMethod(frame) is AmqpMethod.Deliver or AmqpMethod.GetOk or AmqpMethod.Return ? long.MaxValue : 0,
+        };
+        if (missing > 0)
+        {
+            _missingContent[number] = missing;
+        }
+        else
+        {
+            _missingContent.Remove(number);
+        }
+    }
+
     /// <summary>An acknowledgement has only the number of a delivery, so its queue is remembered.</summary>
     private void FollowDeliveries(ReadOnlySpan<byte> frame)
     {
         var arguments = frame[(HeaderLength + sizeof(int))..];
         switch (GetMethod(frame))
         {
-            case Method.ConsumeOk:
-                GetChannel(frame).NameConsumer(TakeString(ref arguments));
+            case AmqpMethod.ChannelClose:
+                GetChannel(frame).IsClosedByBroker = true;
                 break;
-            case Method.Deliver:
-                GetChannel(frame).AddDelivery(TakeString(ref arguments), BinaryPrimitives.ReadInt64BigEndian(arguments));
+            case AmqpMethod.ConsumeOk:
+                GetChannel(frame).Deliveries.NameConsumer(TakeString(ref arguments));
                 break;
-            case Method.GetOk:
-                GetChannel(frame).AddDelivery(consumer: null, BinaryPrimitives.ReadInt64BigEndian(arguments));
+            case AmqpMethod.Deliver:
+                GetChannel(frame).Deliveries.Add(TakeString(ref arguments), BinaryPrimitives.ReadInt64BigEndian(arguments));
+                break;
+            case AmqpMethod.GetOk:
+                GetChannel(frame).Deliveries.Add(consumer: null, BinaryPrimitives.ReadInt64BigEndian(arguments));
                 break;
         }
     }
@@ -236,26 +288,17 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
     {
         switch (GetMethod(frame))
         {
-            case Method.Consume:
+            case AmqpMethod.Consume:
                 GetChannel(frame).ConsumerCount++;
                 break;
-            case Method.Cancel when GetChannel(frame) is { ConsumerCount: > 0 } channel:
+            case AmqpMethod.Cancel when GetChannel(frame) is { ConsumerCount: > 0 } channel:
+                var arguments = frame[ArgumentsStart..];
                 channel.ConsumerCount--;
+                channel.Deliveries.OnCancelled(TakeString(ref arguments));
                 break;
-            case Method.ChannelClose:
-                _channels.Remove(BinaryPrimitives.ReadUInt16BigEndian(frame[1..]));
+            case AmqpMethod.ChannelClose:
+                GetChannel(frame).Close();
                 break;
         }
-    }
-
-    private AmqpChannel GetChannel(ReadOnlySpan<byte> frame)
-    {
-        var number = BinaryPrimitives.ReadUInt16BigEndian(frame[1..]);
-        if (!_channels.TryGetValue(number, out var channel))
-        {
-            channel = _channels[number] = new AmqpChannel();
-        }
-
-        return channel;
     }
 }

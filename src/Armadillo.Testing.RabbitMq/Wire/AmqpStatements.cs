@@ -13,6 +13,9 @@ internal static class AmqpStatements
         new RequestStatement(StatementOperation.Write) { Keys = [.. names.Select(name => new TableAccess(TableAccessKind.Insert, name))] },
     ];
 
+    public static IReadOnlyList<RequestStatement> Settle(string queue) =>
+        [new RequestStatement(StatementOperation.Write) { Roles = StatementRoles.Acknowledgement, Subjects = [queue] }];
+
     public static IReadOnlyList<RequestStatement> Commit() => [new RequestStatement(StatementOperation.Commit) { Shape = "commit" }];
 
     public static IReadOnlyList<RequestStatement> Rollback() => [new RequestStatement(StatementOperation.Rollback)];

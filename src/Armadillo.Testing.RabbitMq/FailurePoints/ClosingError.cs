@@ -1,0 +1,65 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
+using Armadillo.Testing.RabbitMq.Wire;
+using static Armadillo.Testing.RabbitMq.Wire.AmqpFrames;
+
+namespace Armadillo.Testing.RabbitMq.FailurePoints;
+
+/// <summary>An error with which the broker closes a channel or a connection. See https://www.rabbitmq.com/docs/channels.</summary>
+/// <param name="name">What messages call it.</param>
+/// <param name="code">The reply code.</param>
+/// <param name="getText">Gets the number of the channel and the statement, and returns the reply text.</param>
+internal sealed class ClosingError(string name, int code, Func<int, RequestStatement, string> getText) : AmqpError(name)
+{
+    /// <summary>The role of the only requests that get it. Default: any request does.</summary>
+    public StatementRoles OnlyAt { get; init; }
+
+    /// <summary>Whether the error names the method that has caused it. Default: yes.</summary>
+    public bool NamesMethod { get; init; } = true;
+
+    /// <summary>What AMQP calls hard errors.</summary>
+    private bool ClosesConnection => code is 320 or 402 or >= 500;
+
+    protected override bool CanRespondTo(ErrorSite site) => site.Statement.Roles.HasFlag(OnlyAt);
+
+    protected override ErrorInjection Inject(ErrorSite site, AmqpChannel channel)
+    {
+        var text = getText(channel.Number, site.Statement);
+        var cause = NamesMethod ? GetMethod(site.Bytes.Span) : AmqpMethod.None;
+        if (ClosesConnection || channel.Number == 0)
+        {
+            return ErrorInjection.CreateImmediate(substitute: default, ComposeClose(channel: 0, code, text, cause), endsConnection: true);
+        }
+
+        return new ChannelClosure(channel.Number, ComposeClose(channel.Number, code, text, cause));
+    }
+
+    /// <summary>Rejects a delivery that does not exist, so that the broker really closes the channel, and replaces its reason.</summary>
+    private sealed class ChannelClosure(ushort channel, byte[] close)
+        : ErrorInjection(ComposeRejection(channel, UnknownTag, isMultiple: false, requeues: true))
+    {
+        private const long UnknownTag = long.MaxValue;
+
+        private readonly FrameAssembler _frames = new();
+
+        public override bool TryRewrite(ref ReadOnlySpan<byte> data, IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
+        {
+            while (_frames.TryRead(ref data) is { } frame)
+            {
+                if (GetChannelNumber(frame) == channel && GetMethod(frame) == AmqpMethod.ChannelClose)
+                {
+                    WasInjected = frame.AsSpan().IndexOf(Encoding.ASCII.GetBytes(UnknownTag.ToString(CultureInfo.InvariantCulture))) >= 0;
+                    toClient.Write(WasInjected ? close : frame);
+                    return true;
+                }
+
+                toClient.Write(frame);
+            }
+
+            return false;
+        }
+    }
+}

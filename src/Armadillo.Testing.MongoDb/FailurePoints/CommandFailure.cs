@@ -10,8 +10,9 @@ public static class CommandFailure
 
     /// <summary>Responds with an error instead of running the command.</summary>
     /// <param name="code">
-    /// The error code, for example 11000 for a duplicate key. Some other codes need <c>errorExtraInfo</c>, without which the server aborts;
-    /// pass such data to <see cref="Fail.Enable"/>.
+    /// The error code, for example 91 for a shutdown. Some codes need <c>errorExtraInfo</c>, without which the server aborts; pass such
+    /// data to <see cref="Fail.Enable"/>. With 11000, the whole command fails, so the driver throws no <c>MongoWriteException</c>. For a
+    /// duplicate key, use <see cref="RequestFailures.MongoDbErrors.DuplicateKey"/> instead.
     /// </param>
     /// <param name="commands">Names of commands, for example <c>insert</c>.</param>
     public static Fail Error(int code, params IReadOnlyList<string> commands) => Create(commands, new()

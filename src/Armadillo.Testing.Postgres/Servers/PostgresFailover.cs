@@ -13,30 +13,47 @@ internal sealed class PostgresFailover(PostgresServer server, PostgresReplica pr
 
     public static async Task<IAsyncDisposable> BeginAsync(PostgresServer server, CancellationToken cancellationToken)
     {
-        var candidates = server.Replicas.Where(replica => replica.Instance.State == InstanceState.Running).ToList();
-        if (candidates.Count == 0)
-        {
-            throw new InvalidOperationException($"A failover of {server.Instance.Name} needs a running replica. Set Replicas in the spec.");
-        }
-
+        var candidates = ListCandidates(server);
         if (server.Installation is null)
         {
             throw new NotSupportedException(
                 $"{server.Instance.Name} runs in a container, whose data cannot be switched back. Kill it and call PromoteAsync instead.");
         }
 
-        var before = await ReadStatusesAsync(candidates, cancellationToken).ConfigureAwait(false);
-        if (Array.FindIndex(before, status => status.IsPromoted) is >= 0 and var index)
-        {
-            throw new InvalidOperationException($"{candidates[index]} was promoted before. End that failover first.");
-        }
+        await ThrowIfPromotedAsync(candidates, cancellationToken).ConfigureAwait(false);
 
         // From here on, a cancellation would leave the servers without a primary.
         await server.Instance.KillAsync(CancellationToken.None).ConfigureAwait(false);
+        return new PostgresFailover(server, await PromoteFurthestAsync(candidates).ConfigureAwait(false));
+    }
+
+    public static List<PostgresReplica> ListCandidates(PostgresServer server)
+    {
+        var candidates = server.Replicas.Where(replica => replica.Instance.State == InstanceState.Running).ToList();
+        if (candidates.Count == 0)
+        {
+            throw new InvalidOperationException($"A failover of {server.Instance.Name} needs a running replica. Set Replicas in the spec.");
+        }
+
+        return candidates;
+    }
+
+    public static async Task ThrowIfPromotedAsync(List<PostgresReplica> candidates, CancellationToken cancellationToken)
+    {
+        var statuses = await ReadStatusesAsync(candidates, cancellationToken).ConfigureAwait(false);
+        if (Array.FindIndex(statuses, status => status.IsPromoted) is >= 0 and var index)
+        {
+            throw new InvalidOperationException($"{candidates[index]} was promoted before. End that failover first.");
+        }
+    }
+
+    /// <summary>Promotes the replica that has received the most.</summary>
+    public static async Task<PostgresReplica> PromoteFurthestAsync(List<PostgresReplica> candidates)
+    {
         var statuses = await ReadStatusesAsync(candidates, CancellationToken.None).ConfigureAwait(false);
         var successor = candidates.Zip(statuses).MaxBy(pair => Math.Max(pair.Second.Received, pair.Second.Replayed)).First;
         await successor.PromoteAsync(CancellationToken.None).ConfigureAwait(false);
-        return new PostgresFailover(server, successor);
+        return successor;
     }
 
     public async ValueTask DisposeAsync()

@@ -161,6 +161,24 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     public Task<IAsyncDisposable> FailOverAsync(CancellationToken cancellationToken = default) =>
         PostgresFailover.BeginAsync(this, cancellationToken);
 
+    /// <summary>
+    /// Promotes a replica, and makes the unchanged connection strings of this server lead to it until the test ends, as a managed database
+    /// does. That includes applications and PgBouncer. It requires <c>[AllowLinkFaults]</c> on the fixture.
+    /// </summary>
+    /// <remarks>
+    /// The replicas catch up first, unless the test has paused them, disturbed their links or stopped the primary. The other replicas do
+    /// not follow the promoted one. The other methods of this object still act on the old primary, so create databases before the call.
+    /// </remarks>
+    /// <param name="keepConnections">
+    /// Whether open connections stay on the old primary, where <c>default_transaction_read_only</c> makes their writes fail with 25006.
+    /// Those within a transaction are terminated. By default, the old primary is killed, and all its connections break.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the call before the promotion.</param>
+    /// <returns>The promoted replica.</returns>
+    /// <exception cref="InvalidOperationException">There are no links, no replica is running, or one was promoted before.</exception>
+    public Task<PostgresReplica> FailOverBehindAddressAsync(bool keepConnections = false, CancellationToken cancellationToken = default) =>
+        new AddressFailover(this, keepConnections).RunAsync(cancellationToken);
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

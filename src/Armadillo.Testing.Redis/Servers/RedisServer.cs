@@ -29,6 +29,7 @@ public sealed class RedisServer : IRecordableResource
     private readonly Func<IReadOnlyList<RedisServer>> _getServers;
     private readonly SortedSet<int> _freeDatabases = [];
     private int _nextDatabase = FirstTestDatabase;
+    private (RedisServer Successor, object? Run)? _failover;
 
     internal RedisServer(Topology topology, Instance instance, ResetExclusions exclusions, Func<IReadOnlyList<RedisServer>> getServers)
     {
@@ -56,6 +57,9 @@ public sealed class RedisServer : IRecordableResource
 
     /// <summary>All Redis servers of the topology, this one included.</summary>
     internal IReadOnlyList<RedisServer> Servers => _getServers();
+
+    /// <summary>The server that has the databases of its tests: after a failover its successor, until it is restarted.</summary>
+    internal RedisServer CurrentPrimary => _failover is var (successor, run) && run == Instance.GetLastRun() ? successor : this;
 
     /// <summary>Whether the reset is going to restart it, so that its primary does not have to wait for it.</summary>
     internal bool NeedsRestart { get; set; }
@@ -93,6 +97,30 @@ public sealed class RedisServer : IRecordableResource
     {
         await ReadReplicaStateAsync(cancellationToken).ConfigureAwait(false);
         await ExecuteAsync(0, ["REPLICAOF", "NO", "ONE"], cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Promotes a replica, and makes the unchanged connection strings of this primary lead to it until the test ends, as a managed cache
+    /// does. That includes applications and the other replicas. It requires <c>[AllowLinkFaults]</c> on the fixture.
+    /// </summary>
+    /// <remarks>
+    /// The replica catches up first, unless the test has disturbed its link or stopped the primary. The other methods of this object still
+    /// act on the old primary.
+    /// </remarks>
+    /// <param name="keepConnections">
+    /// Whether open connections stay on the old primary, which becomes a replica and refuses their writes with <c>READONLY</c>. By default,
+    /// the old primary is killed, and its connections break.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the call before the promotion.</param>
+    /// <returns>The promoted replica.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// There are no links, no replica with the same password is running, or the address has moved already.
+    /// </exception>
+    public async Task<RedisServer> FailOverBehindAddressAsync(bool keepConnections = false, CancellationToken cancellationToken = default)
+    {
+        var successor = await new AddressFailover(this, keepConnections).RunAsync(cancellationToken).ConfigureAwait(false);
+        _failover = (successor, Instance.GetLastRun());
+        return successor;
     }
 
     internal async Task<string?> ExecuteAsync(int database, IReadOnlyList<string> command, CancellationToken cancellationToken)

@@ -43,5 +43,6 @@ public sealed class TestRedis : IRecordableResource
     private Dictionary<string, string> Access { get; }
 
     /// <inheritdoc cref="RedisServer.ExecuteAsync(IReadOnlyList{string})"/>
-    public Task<string?> ExecuteAsync(params IReadOnlyList<string> command) => _server.ExecuteAsync(Number, command, CancellationToken.None);
+    public Task<string?> ExecuteAsync(params IReadOnlyList<string> command) =>
+        _server.CurrentPrimary.ExecuteAsync(Number, command, CancellationToken.None);
 }

@@ -39,6 +39,11 @@ internal sealed class AppliedLinkFault(LinkFault fault, TopologyLinks links, Byp
                 hint = $"Open connections, such as those in a pool, are not affected; ResetConnectionsAsync ends them. {hint}";
             }
 
+            if (fault.Scope.IsForOpenConnections)
+            {
+                hint = $"New connections are not affected, so the client must have connected before the fault. {hint}";
+            }
+
             return fault.Scope.RequestText.IsEmpty ? hint : $"{hint} The text of StartingAt is case-sensitive, and is not found with TLS.";
         }
     }

@@ -33,11 +33,16 @@ public static class ConnectionFaultExtensions
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
     /// <param name="cancellationToken">Cancels the call before the fault begins.</param>
-    /// <exception cref="ArgumentException">The selection names a direction or a request.</exception>
+    /// <exception cref="ArgumentException">The selection names a direction, a request or the open connections.</exception>
     public static Task<Fault> RefuseConnectionsAsync(
         this IFaults faults, ConnectionSelection connections, CancellationToken cancellationToken = default)
     {
         var request = LinkFaultRequest.Of(connections, "refusal", detail: null, CreateReset) with { Refuses = true };
+        if (connections.IsOnlyOpen)
+        {
+            throw new ArgumentException($"Only new connections can be refused, but {connections} are selected.", nameof(connections));
+        }
+
         return request.Scope is { Directions: LinkDirections.Both, RequestText.IsEmpty: true }
             ? TopologyFaults.From(faults).ApplyAsync(request, cancellationToken)
             : throw new ArgumentException(
@@ -70,7 +75,9 @@ public static class ConnectionFaultExtensions
         this IFaults faults, ConnectionSelection connections, TimeSpan? closeAfter = null, CancellationToken cancellationToken = default)
     {
         var detail = closeAfter is { } time ? $"closed after {Format(CheckTime(time, nameof(closeAfter)))}" : null;
-        return ApplyAsync(faults, connections, "drop", detail, () => new DropEffect(closeAfter), cancellationToken);
+        return ApplyAsync(faults, connections, "drop", detail, CreateDrop, cancellationToken);
+
+        DropEffect CreateDrop() => new(closeAfter) { DropsEveryEnd = connections.IsOnlyOpen };
     }
 
     /// <summary>

@@ -41,7 +41,7 @@ public sealed class Fault : IAsyncDisposable
 
     /// <summary>
     /// The kind of fault: <c>kill</c>, <c>suspension</c>, <c>full disk</c>, <c>partition</c>, <c>isolation</c>, <c>block</c>, <c>delay</c>,
-    /// <c>refusal</c>, <c>reset</c>, <c>drop</c>, <c>bandwidth limit</c>, <c>cut</c>, <c>slicing</c> or <c>slow close</c>.
+    /// <c>refusal</c>, <c>reset</c>, <c>drop</c>, <c>bandwidth limit</c>, <c>cut</c>, <c>slicing</c>, <c>slow close</c> or <c>failover</c>.
     /// </summary>
     public string Kind { get; }
 

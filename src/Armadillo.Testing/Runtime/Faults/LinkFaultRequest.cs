@@ -21,6 +21,9 @@ internal sealed record LinkFaultRequest(
     /// <inheritdoc cref="LinkFault.ResetsOpenConnections"/>
     public bool ResetsOpenConnections { get; init; }
 
+    /// <inheritdoc cref="LinkFault.Successor"/>
+    public LinkTarget? Successor { get; init; }
+
     /// <summary>Creates a fault of the links from some instances to others.</summary>
     public static LinkFaultRequest Between(
         string kind, string description, IReadOnlyList<Instance> from, IReadOnlyList<Instance> to, bool bothWays, LinkEffect effect)
@@ -51,6 +54,7 @@ internal sealed record LinkFaultRequest(
                 : !connections.IncludesRequests ? LinkDirections.Responses
                 : LinkDirections.Both,
             IsForNewConnections = connections.IsOnlyNew,
+            IsForOpenConnections = connections.IsOnlyOpen,
             Count = connections.Count,
             Share = connections.Probability,
             Seed = connections.Seed,

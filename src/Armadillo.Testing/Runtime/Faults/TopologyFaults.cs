@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Links;
 
@@ -130,6 +131,7 @@ internal sealed class TopologyFaults : IFaults
         {
             Refuses = request.Refuses,
             ResetsOpenConnections = request.ResetsOpenConnections,
+            Successor = request.Successor,
             OnFirstEffect = connection => _host.Events.Append(new LinkFaultTookEffect(description, connection)),
         };
         var applied = new AppliedLinkFault(fault, links, new BypassSearch(_host.Instances, links, request.Scope), _host.Events)
@@ -147,6 +149,50 @@ internal sealed class TopologyFaults : IFaults
             cancellationToken);
     }
 
+    /// <inheritdoc cref="Kits.KitFailoverExtensions.MoveAddressAsync"/>
+    public async Task MoveAddressAsync(Instance server, Func<Task<Instance>> promoteAsync)
+    {
+        _host.InstanceHost.Use.ThrowIfShared($"A failover of {server.Name}");
+        if (_host.InstanceHost.Use.SharesData)
+        {
+            throw new InvalidOperationException(
+                $"Only the reset undoes a failover of {server.Name}. Use a fixture without TestsShareData for this test.");
+        }
+
+        var request = LinkFaultRequest.Of(server.Connections, "failover", detail: null, static () => throw new UnreachableException());
+        var links = GetLinks(request);
+        var address = GetFirstPort(links, server);
+        if (links.Faults.FirstOrDefault(fault => fault.Moves(address)) is { } earlier)
+        {
+            throw new InvalidOperationException($"The address of {server.Name} can move once in a test, and has done so in the {earlier}.");
+        }
+
+        var successor = await promoteAsync().ConfigureAwait(false);
+        request = request with
+        {
+            Description = $"failover of {server.Name} to {successor.Name}",
+            Instances = [server, successor],
+            Scope = request.Scope with { Port = address.Address.Port },
+            Successor = GetFirstPort(links, successor),
+        };
+
+        // The roles have changed even if no client connects again, which may be just what the test shows.
+        (await ApplyAsync(request, CancellationToken.None).ConfigureAwait(false)).AllowNoEffect();
+    }
+
+    /// <inheritdoc cref="Kits.KitFailoverExtensions.DisturbsLink"/>
+    public bool DisturbsLink(Instance caller, Instance server)
+    {
+        if (_links is null)
+        {
+            return false;
+        }
+
+        var port = GetFirstPort(_links, server) with { IsForTests = false };
+        return _links.Faults.Where(fault => fault is { Successor: null, ResetsOpenConnections: false })
+            .Any(fault => fault.Scope.Covers(port, new LinkCaller(caller.Name)) == true);
+    }
+
     /// <summary>Ends all link faults except these. What they hold is never delivered: these connections are reset.</summary>
     /// <returns>What was ended, oldest first.</returns>
     public IReadOnlyList<Fault> DiscardLinkFaultsExcept(IReadOnlyCollection<Fault> faultsToKeep)
@@ -160,6 +206,16 @@ internal sealed class TopologyFaults : IFaults
         }
 
         return faults;
+    }
+
+    private static LinkTarget GetFirstPort(TopologyLinks links, Instance server)
+    {
+        if (links.Callers.Endpoints.FirstOrDefault(endpoint => endpoint.Name == server.Name) is not { Targets: [var first, ..] })
+        {
+            throw new InvalidOperationException($"{server.Name} has no link in this topology.");
+        }
+
+        return first;
     }
 
     private static bool IsProcessFault(Fault fault, Instance instance) => fault.Applied is ProcessFault && fault.Instances[0] == instance;

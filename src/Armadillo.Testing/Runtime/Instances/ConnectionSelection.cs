@@ -28,6 +28,8 @@ public sealed record ConnectionSelection
 
     internal bool IsOnlyNew { get; private init; }
 
+    internal bool IsOnlyOpen { get; private init; }
+
     internal int? Count { get; private init; }
 
     internal double? Probability { get; private init; }
@@ -75,7 +77,31 @@ public sealed record ConnectionSelection
     public ConnectionSelection Responses() => IncludesResponses ? this with { IncludesRequests = false } : throw CreateDirectionException();
 
     /// <summary>Selects only connections that are opened after the fault has begun.</summary>
-    public ConnectionSelection New() => this with { IsOnlyNew = true };
+    /// <exception cref="InvalidOperationException">Only open connections are selected.</exception>
+    public ConnectionSelection New()
+    {
+        if (IsOnlyOpen)
+        {
+            throw CreateAgeException();
+        }
+
+        return this with { IsOnlyNew = true };
+    }
+
+    /// <summary>
+    /// Selects only connections that are open when the fault begins. Later ones work, including those with which a driver cancels a
+    /// command. <c>DropAsync</c> makes the selected connections silent: neither end learns that the other has closed or reset them.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">Only new connections are selected.</exception>
+    public ConnectionSelection Open()
+    {
+        if (IsOnlyNew)
+        {
+            throw CreateAgeException();
+        }
+
+        return this with { IsOnlyOpen = true };
+    }
 
     /// <summary>Selects the next connections that carry data in a selected direction, whether they come from a pool or are new.</summary>
     /// <param name="count">The number of connections, at least 1.</param>
@@ -121,6 +147,7 @@ public sealed record ConnectionSelection
             !IncludesResponses ? "requests on" : !IncludesRequests ? "responses on" : null,
             Count is null ? null : Count == 1 ? "the next" : string.Create(CultureInfo.InvariantCulture, $"the next {Count}"),
             IsOnlyNew ? "new" : null,
+            IsOnlyOpen ? "open" : null,
             Count == 1 ? "connection" : "connections",
             callers.Length == 0 ? null : $"from {string.Join(", ", callers)}",
             PortName is null ? $"to {Server.Name}" : $"to port '{PortName}' of {Server.Name}",
@@ -129,6 +156,8 @@ public sealed record ConnectionSelection
         ];
         return string.Join(' ', parts.OfType<string>());
     }
+
+    private InvalidOperationException CreateAgeException() => new($"A connection is either open or new, and the selection is: {this}.");
 
     private InvalidOperationException CreateDirectionException() => new($"Only one direction is selected already: {this}.");
 }

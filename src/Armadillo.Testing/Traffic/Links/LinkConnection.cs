@@ -23,6 +23,10 @@ internal sealed class LinkConnection : ITapOwner
     private readonly LinkPipe _responses;
     private readonly LinkSocket _client;
     private LinkSocket? _server;
+
+    /// <summary>The fault that has led it to another instance than that of its port; null for none.</summary>
+    private LinkFault? _move;
+
     private LinkCaller? _caller;
     private IDisposable? _timer;
     private TimeSpan? _timerDue;
@@ -110,19 +114,19 @@ internal sealed class LinkConnection : ITapOwner
     /// <summary>Applies a fault that has just begun, if the connection is in its scope.</summary>
     public void Add(LinkFault fault)
     {
-        if (!fault.Scope.IsForNewConnections && !fault.Refuses)
+        if (fault.Successor is not null || (!fault.Scope.IsForNewConnections && !fault.Refuses))
         {
             Consider(fault, isNew: false);
             Advance();
         }
     }
 
-    /// <summary>Ends a fault: delivers what it holds, or resets the connection if it has lost data.</summary>
+    /// <summary>Ends a fault: delivers what it holds, or resets the connection if it has lost data or was led elsewhere.</summary>
     public void Remove(LinkFault fault)
     {
         _undecidedFaults.RemoveAll(undecided => undecided.Fault == fault);
         var own = _faults.Find(candidate => candidate.Fault == fault);
-        if (own is { HasLeftGap: true })
+        if (own is { HasLeftGap: true } || fault == _move)
         {
             Close(reset: true);
         }
@@ -197,6 +201,17 @@ internal sealed class LinkConnection : ITapOwner
 
     private void Consider(LinkFault fault, bool isNew)
     {
+        if (fault.Successor is not null)
+        {
+            ConsiderMove(fault);
+            return;
+        }
+
+        if (isNew && fault.Scope.IsForOpenConnections)
+        {
+            return;
+        }
+
         var isCovered = fault.Scope.Covers(Target, _caller);
         if (isCovered is null)
         {
@@ -221,6 +236,16 @@ internal sealed class LinkConnection : ITapOwner
         {
             own.Count(0);
             Close(reset: true);
+        }
+    }
+
+    /// <summary>A connection that a block has kept from the server so far is moved like a new one.</summary>
+    private void ConsiderMove(LinkFault fault)
+    {
+        if (_server is null && fault.Moves(Target))
+        {
+            _move = fault;
+            fault.AddAffectedConnection(Target, _caller);
         }
     }
 
@@ -264,12 +289,13 @@ internal sealed class LinkConnection : ITapOwner
         }
 
         _client.Socket.NoDelay = true;
-        var socket = new Socket(Target.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        var address = (_move?.Successor ?? Target).Address;
+        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         _server = _loop.Add(socket, () => Advance(_responses), OnServerWritable);
         socket.NoDelay = true;
         try
         {
-            socket.Connect(Target.Address);
+            socket.Connect(address);
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {

@@ -28,6 +28,9 @@ internal sealed class LinkFault(string description, LinkScope scope, Func<LinkEf
     /// <summary>Whether it resets the connections that are open when it begins, instead of changing data.</summary>
     public bool ResetsOpenConnections { get; init; }
 
+    /// <summary>The port of another instance to which it leads new connections, instead of changing data; null for none.</summary>
+    public LinkTarget? Successor { get; init; }
+
     /// <summary>Called when it affects its first connection, with a description of that.</summary>
     public Action<string> OnFirstEffect { get; init; } = static _ => { };
 
@@ -48,6 +51,9 @@ internal sealed class LinkFault(string description, LinkScope scope, Func<LinkEf
 
     /// <summary>Returns whether it has affected a connection to an instance.</summary>
     public bool HasAffected(string server) => _affectedServers.ContainsKey(server);
+
+    /// <summary>Returns whether it leads the new connections of a port to <see cref="Successor"/>.</summary>
+    public bool Moves(LinkTarget target) => Successor is not null && scope.Covers(target, caller: null) == true;
 
     public LinkEffect CreateEffect() => createEffect();
 

@@ -12,6 +12,9 @@ internal sealed record LinkScope(IReadOnlyList<LinkRoute> Routes)
     /// <summary>Whether connections that are open when the fault begins are left alone.</summary>
     public bool IsForNewConnections { get; init; }
 
+    /// <summary>Whether connections that are opened after the fault has begun are left alone.</summary>
+    public bool IsForOpenConnections { get; init; }
+
     /// <summary>Number of connections, in the order in which they carry data. Default: all.</summary>
     public int? Count { get; init; }
 

@@ -6,11 +6,14 @@ internal sealed class DropEffect(TimeSpan? closeAfter) : LinkEffect
 {
     private bool _hasDropped;
 
+    /// <summary>Whether it also discards the end of a stream that has lost nothing.</summary>
+    public bool DropsEveryEnd { get; init; }
+
     public override bool HasLeftGap => _hasDropped;
 
     public override long? OnArrival(LinkChunkKind kind, int count, ref LinkAdmission admission)
     {
-        if (count == 0 && !_hasDropped)
+        if (count == 0 && !_hasDropped && !DropsEveryEnd)
         {
             // A client that cancels a command waits until the server closes a second connection, on which it never responds.
             return null;
@@ -18,6 +21,21 @@ internal sealed class DropEffect(TimeSpan? closeAfter) : LinkEffect
 
         _hasDropped = true;
         admission = new LinkAdmission(0, closeAfter is null ? null : LinkChunkKind.Cut) { EndingDelay = closeAfter ?? TimeSpan.Zero };
+        return count;
+    }
+}
+
+/// <summary>Discards all data, and leaves the end of the stream alone.</summary>
+internal sealed class MuteEffect : LinkEffect
+{
+    private bool _hasDropped;
+
+    public override bool HasLeftGap => _hasDropped;
+
+    public override long? OnArrival(LinkChunkKind kind, int count, ref LinkAdmission admission)
+    {
+        _hasDropped |= count > 0;
+        admission.Count = 0;
         return count;
     }
 }

@@ -138,6 +138,8 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
             listener.IsInstanceDown = isDown;
             Update(listener);
         }
+
+        _listeners.FindAll(listener => FindSuccessor(listener)?.Server == server).ForEach(Update);
     });
 
     /// <summary>Returns whether a connection has ever used the ports at which other instances reach an instance.</summary>
@@ -156,6 +158,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
             _listeners.ForEach(Update);
         }
 
+        UpdateMovedPorts(fault);
         var connections = ListConnections();
         connections.ForEach(connection => connection.Add(fault));
         return IdentifyAsync(connections);
@@ -271,7 +274,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     private void Update(LinkListener listener)
     {
-        if (listener.IsInstanceDown || _faults.Exists(fault => ClosesPort(fault, listener.Target)))
+        if (IsServerDown(listener) || _faults.Exists(fault => ClosesPort(fault, listener.Target)))
         {
             listener.Close();
         }
@@ -279,6 +282,20 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         {
             listener.Open();
         }
+    }
+
+    private void UpdateMovedPorts(LinkFault fault) => _listeners.FindAll(listener => fault.Moves(listener.Target)).ForEach(Update);
+
+    private LinkTarget? FindSuccessor(LinkListener listener) => _faults.Find(fault => fault.Moves(listener.Target))?.Successor;
+
+    private bool IsServerDown(LinkListener listener)
+    {
+        if (listener.Target.IsForTests && FindSuccessor(listener) is { } successor)
+        {
+            return _listeners.Exists(other => other.IsInstanceDown && other.Target.Server == successor.Server);
+        }
+
+        return listener.IsInstanceDown;
     }
 
     private bool Remove(LinkFault fault)
@@ -292,6 +309,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
             _listeners.ForEach(Update);
         }
 
+        UpdateMovedPorts(fault);
         return wasThere;
     }
 

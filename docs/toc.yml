@@ -69,6 +69,8 @@
 - name: Faults and failures
   expanded: true
   items:
+    - name: From an incident to a test
+      href: faults/incidents.md
     - name: Failure points
       href: faults/failure-points.md
     - name: Faults

@@ -65,4 +65,25 @@ public sealed class RequestPointTests(TestMongoDb database) : IClassFixture<Obse
         await commit;
         Assert.Equal(2, await Orders.CountDocumentsAsync("{}"));
     }
+
+    [Fact]
+    public async Task A_ping_and_the_commit_of_one_collection_can_be_selected()
+    {
+        var error = MongoDbErrors.Error(8, "refused");
+        await database.FailurePoints.SetAsync(Requests.Ping, Fail.Disconnect);
+        await database.FailurePoints.SetAsync(Requests.Commit.And(Requests.Writing("orders")), error);
+
+        await CommitAsync("jobs");
+        await Assert.ThrowsAsync<MongoCommandException>(() => CommitAsync("orders"));
+        await Assert.ThrowsAsync<MongoConnectionException>(() => Orders.Database.RunCommandAsync<BsonDocument>("{ ping: 1 }"));
+
+        async Task CommitAsync(string collection)
+        {
+            await Orders.Database.CreateCollectionAsync(collection);
+            using var session = await _client.StartSessionAsync();
+            session.StartTransaction();
+            await Orders.Database.GetCollection<BsonDocument>(collection).InsertOneAsync(session, []);
+            await session.CommitTransactionAsync();
+        }
+    }
 }

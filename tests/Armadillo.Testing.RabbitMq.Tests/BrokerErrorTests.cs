@@ -173,9 +173,10 @@ public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host
     [Fact]
     public async Task Too_many_connections_refuse_a_new_one_like_the_real_limit()
     {
-        await server.RequestAsync($"PUT vhost-limits/{host.Name}/max-connections {{'value':0}}");
+        var limit = $"user-limits/{server.Instance.Access["user"]}/max-connections";
+        await server.RequestAsync($"PUT {limit} {{'value':0}}");
         var real = Assert.IsType<OperationInterruptedException>(await FailToConnectAsync(host.ConnectionString)).ShutdownReason!;
-        await server.RequestAsync($"DELETE vhost-limits/{host.Name}/max-connections");
+        await server.RequestAsync($"DELETE {limit}");
 
         await Points.SetAsync(Requests.Login, RabbitMqErrors.TooManyConnections);
 

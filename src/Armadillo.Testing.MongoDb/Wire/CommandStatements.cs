@@ -31,7 +31,7 @@ internal static class CommandStatements
 
         if (command is null || kind == RequestKind.Session)
         {
-            return [statement];
+            return [name == "ping" ? statement with { Roles = StatementRoles.Ping } : statement];
         }
 
         if (command.GetValue(name == "delete" ? "deletes" : "updates", null) is BsonArray { Count: > 0 } batch)

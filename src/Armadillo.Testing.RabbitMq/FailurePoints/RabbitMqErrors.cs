@@ -33,7 +33,7 @@ public static class RabbitMqErrors
     /// </summary>
     public static Fail PublishRejected { get; } = Fail.With(new PublishRejection());
 
-    /// <summary>530, as at the connection limit of a virtual host. Only a <see cref="Requests.Login"/> gets it.</summary>
+    /// <summary>530, as at the connection limit of a user or a virtual host. Only a <see cref="Requests.Login"/> gets it.</summary>
     public static Fail TooManyConnections { get; } = Fail.With(new ClosingError("too many connections", 530, DescribeLimit)
     {
         OnlyAt = StatementRoles.Login,

@@ -21,7 +21,7 @@ public sealed class TestVirtualHost : IRecordableResource
     public string ConnectionString => new Uri(new Uri(_server.ConnectionString), Name).AbsoluteUri;
 
     /// <summary>
-    /// The failure points that delay, pause or disconnect the publishes and acknowledgements of this virtual host alone. Tests that set
+    /// The failure points that fail, delay or disconnect the publishes and acknowledgements of this virtual host alone. Tests that set
     /// them still run in parallel. The fixture needs <c>[ObserveConnections]</c>.
     /// </summary>
     public FailurePointSet FailurePoints => field ??= KitServerExtensions.GetFailurePoints([_server.Instance], Name);

@@ -14,9 +14,7 @@ public sealed class OutageTests(PostgresServer server, IFaults faults) : IClassF
     [InlineData("crash", false)]
     [InlineData("restart", false)]
     [InlineData("reset", false)]
-    [InlineData("hang", true)]
     [InlineData("silence", true)]
-    [InlineData("delay", true)]
     public async Task An_open_connection_breaks_or_times_out(string incident, bool timesOut)
     {
         var instance = server.Instance;
@@ -29,22 +27,28 @@ public sealed class OutageTests(PostgresServer server, IFaults faults) : IClassF
             "crash" => faults.KillAsync(instance),
             "restart" => instance.RestartAsync(),
             "reset" => faults.ResetConnectionsAsync(instance),
-            "hang" => faults.SuspendAsync(instance),
-            "silence" => faults.DropAsync(instance.Connections.Open()),
-            _ => faults.DelayAsync(instance, TimeSpan.FromMinutes(1)),
+            _ => faults.DropAsync(instance.Connections.Open()),
         });
 
         var error = await Assert.ThrowsAnyAsync<NpgsqlException>(command.ExecuteScalarAsync);
         Assert.Equal(timesOut, error.InnerException is TimeoutException);
     }
 
-    [Fact]
-    public async Task A_new_connection_is_refused()
+    [Theory]
+    [InlineData("refusal")]
+    [InlineData("hang")]
+    [InlineData("delay")]
+    public async Task A_new_connection_fails(string incident)
     {
         var instance = server.Instance;
-        await using var connection = new NpgsqlConnection($"{server.ConnectionString};Pooling=false");
+        await using var connection = new NpgsqlConnection($"{server.ConnectionString};Pooling=false;Timeout=2");
 
-        await faults.RefuseConnectionsAsync(instance);
+        await (incident switch
+        {
+            "refusal" => faults.RefuseConnectionsAsync(instance),
+            "hang" => faults.SuspendAsync(instance),
+            _ => faults.DelayAsync(instance, TimeSpan.FromMinutes(1)),
+        });
 
         await Assert.ThrowsAsync<NpgsqlException>(connection.OpenAsync);
     }

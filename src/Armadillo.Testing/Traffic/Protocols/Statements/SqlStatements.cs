@@ -28,8 +28,13 @@ internal static class SqlStatements
         return statements;
     }
 
-    private static TableAccess WithUnknownFilter(TableAccess access) =>
-        new(access.Kind, access.Table) { Schema = access.Schema, HasFurtherCondition = true, Columns = access.Columns, Values = access.Values };
+    private static TableAccess WithUnknownFilter(TableAccess access) => new(access.Kind, access.Table)
+    {
+        Schema = access.Schema,
+        HasFurtherCondition = true,
+        Columns = access.Columns,
+        Values = access.Values,
+    };
 
     private static List<RequestStatement> Read(string sql, bool hasBackslashEscapes, IReadOnlyList<StatementValue> parameters)
     {

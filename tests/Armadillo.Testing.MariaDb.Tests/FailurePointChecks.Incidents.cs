@@ -74,11 +74,11 @@ public abstract partial class FailurePointChecks
         [
             "BEGIN; SELECT id FROM accounts; COMMIT", "SELECT GET_LOCK(database(), 0)", "SELECT RELEASE_LOCK(database())",
             "BEGIN", "SAVEPOINT s", Order, "ROLLBACK TO s", "SELECT id FROM accounts LOCK IN SHARE MODE", "COMMIT",
-            "SELECT id FROM accounts FOR UPDATE", "CALL place()", "CALL total()", "SELECT sha1('a')",
+            "SELECT id FROM accounts FOR UPDATE", "CALL total()", "SELECT sha1('a')", "CALL place()",
         ];
         await using var administrator = await OpenAsync(database.ConnectionString);
         await using var clerk = await OpenAsync(ClerkConnectionString);
-        await RunAsync(administrator, $"CREATE PROCEDURE place() SQL SECURITY INVOKER {Order}");
+        await RunAsync(administrator, $"CREATE PROCEDURE place() SQL SECURITY INVOKER BEGIN START TRANSACTION; {Order}; COMMIT; END");
         await RunAsync(administrator, "CREATE PROCEDURE total() SELECT sum(balance) FROM accounts");
         await RunAsync(administrator, "SET GLOBAL read_only = 1");
         var real = await RunAllAsync();
@@ -122,7 +122,7 @@ public abstract partial class FailurePointChecks
     {
         await using var connection = await OpenAsync(database.ConnectionString);
         await using var command = new MySqlCommand($"INSERT INTO notes (id) VALUES (length(@text)); {Order}", connection);
-        command.Parameters.AddWithValue("@text", new string('x', 2_000_000));
+        command.Parameters.AddWithValue("@text", string.Concat(Enumerable.Repeat("';\\x", 500_000)));
         await database.FailurePoints.SetAsync(Requests.Writing($"{database.Name}.orders"), MariaDbErrors.LockWaitTimeout);
 
         await Assert.ThrowsAsync<MySqlException>(command.ExecuteNonQueryAsync);

@@ -1,10 +1,12 @@
 using System.Net.Sockets;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Tests.Baselines;
 using StackExchange.Redis;
 
 namespace Armadillo.Testing.Redis.Tests;
 
-[AllowLinkFaults]
+[ObserveConnections]
 public sealed class ManagedCache() : SystemFixture(
     new RedisSpec { Name = "primary", Password = "the same secret" },
     new RedisSpec { Name = "reader", ReplicaOf = "primary" },
@@ -53,6 +55,12 @@ public sealed class AddressFailoverTests
             Assert.Equal(2, await old.StringIncrementAsync("counter"));
             var reader = tests.Fixture.GetServer<RedisServer>("reader");
             await WaitAsync("the other replica follows", async () => await reader.ExecuteAsync("GET", "counter") == "2");
+
+            var points = server.Instance.FailurePoints;
+            await Assert.ThrowsAsync<NotSupportedException>(() => points.SetAsync(Requests.Any, Fail.Crash));
+            await points.SetAsync(Requests.Writing("lock"), RedisErrors.OutOfMemory);
+            await old.ScriptEvaluateAsync("return redis.call('del', KEYS[1])", ["lock"]);
+            await Assert.ThrowsAsync<RedisServerException>(() => old.StringSetAsync("lock", 1));
 
             await replica.Instance.KillAsync();
             using var client = new TcpClient();

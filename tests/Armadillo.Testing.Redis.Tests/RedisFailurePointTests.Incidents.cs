@@ -127,6 +127,7 @@ public sealed partial class RedisFailurePointTests
         await Points.SetAsync(Requests.Subscribing("jobs"), RedisErrors.Error("NOPERM"));
         await Points.SetAsync(Requests.Commit.And(Requests.Writing("cart:*")), RedisErrors.ReadOnly);
 
+        await Assert.ThrowsAsync<NotSupportedException>(() => database.FailurePoints.SetAsync(Requests.Subscribing(), Fail.Disconnect));
         await Assert.ThrowsAsync<IOException>(() => LogInAsync("SUBSCRIBE news"));
         Assert.Equal(["-NOPERM"], await LogInAsync("SUBSCRIBE mails jobs"));
         Assert.Equal("*1", (await LogInAsync("MULTI", "INCR a", "EXEC"))[^1]);

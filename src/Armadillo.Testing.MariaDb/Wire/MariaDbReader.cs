@@ -224,10 +224,11 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
                     Database = use.Groups["name"].Value;
                 }
 
-                _sql.AddStatements(text, _requests.IsTruncated);
+                _sql.AddLongStatements(text, _requests.IsTruncated);
                 return _sql.EndRequest();
             case 0x16: // COM_STMT_PREPARE
-                var prepared = (Encoding.UTF8.GetString(body), _requests.IsTruncated);
+                var kept = body[..Math.Min(body.Length, ByteScanner.Capacity)];
+                var prepared = (Encoding.UTF8.GetString(kept), _requests.IsTruncated || kept.Length < body.Length);
                 _statements.Set(LastStatement, prepared);
                 return new PrepareRequest(prepared);
             case 0x17 or 0xFA: // COM_STMT_EXECUTE, COM_STMT_BULK_EXECUTE

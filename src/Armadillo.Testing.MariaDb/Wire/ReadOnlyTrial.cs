@@ -12,22 +12,24 @@ namespace Armadillo.Testing.MariaDb.Wire;
 internal sealed class ReadOnlyTrial : PacketInjection
 {
     private const int ReadOnlyTransaction = 1792;
+    private const int InTransactionStatus = 0x1;
 
     private readonly byte[] _error;
-    private readonly byte[] _restoration;
+    private readonly MariaDbReader _reader;
 
     /// <summary>The client gets the last packet late, so that it finds the hit counted.</summary>
     private byte[] _lastPacket = [];
     private Step _step;
 
-    private ReadOnlyTrial(byte[] substitute, byte[] restoration, byte[] error)
-        : base(substitute) => (_restoration, _error) = (restoration, error);
+    private ReadOnlyTrial(byte[] substitute, MariaDbReader reader, byte[] error)
+        : base(substitute) => (_reader, _error) = (reader, error);
 
     private enum Step
     {
         Setting,
         Running,
         Restoring,
+        ReplacingTransaction,
     }
 
     /// <param name="site">The statement.</param>
@@ -43,14 +45,14 @@ internal sealed class ReadOnlyTrial : PacketInjection
             return null;
         }
 
-        var mode = reader.IsMariaDb ? "@@session.tx_read_only" : "@@session.transaction_read_only";
+        var mode = GetMode(reader);
         byte[] substitute =
         [
             .. ComposeQuery($"SET @{Marker} = {mode}, {mode} = 1", reader),
             .. reader.Amend(site.Request, site.Bytes.ToArray()),
             .. ComposeQuery(Signal, reader),
         ];
-        return new ReadOnlyTrial(substitute, ComposeQuery($"SET {mode} = @{Marker}", reader), error) { HoldsLaterRequests = true };
+        return new ReadOnlyTrial(substitute, reader, error) { HoldsLaterRequests = true };
     }
 
     protected override bool Forward(ReadOnlySpan<byte> packet, IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
@@ -67,12 +69,17 @@ internal sealed class ReadOnlyTrial : PacketInjection
                 return false;
             case Step.Running when IsSignal:
                 _step = Step.Restoring;
-                toServer.Write(_restoration);
+                toServer.Write(ComposeQuery($"SET {GetMode(_reader)} = @{Marker}", _reader));
                 return false;
             case Step.Running:
                 toClient.Write(_lastPacket);
                 WasInjected = IsError && BinaryPrimitives.ReadUInt16LittleEndian(Scanner.Payload[1..]) == ReadOnlyTransaction;
                 _lastPacket = WasInjected ? PacketScanner.Compose(Scanner.SequenceNumber, _error) : packet.ToArray();
+                return false;
+            case Step.Restoring when Scanner.Payload is [0, 0, 0, var status, ..] && (status & InTransactionStatus) != 0:
+                // The routine has left a transaction open, which has written nothing and would stay read-only.
+                _step = Step.ReplacingTransaction;
+                toServer.Write(ComposeQuery("START TRANSACTION READ WRITE", _reader));
                 return false;
             default:
                 toClient.Write(_lastPacket);
@@ -80,4 +87,6 @@ internal sealed class ReadOnlyTrial : PacketInjection
                 return true;
         }
     }
+
+    private static string GetMode(MariaDbReader reader) => reader.IsMariaDb ? "@@session.tx_read_only" : "@@session.transaction_read_only";
 }

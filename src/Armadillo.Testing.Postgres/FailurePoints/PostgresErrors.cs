@@ -33,8 +33,8 @@ public static class PostgresErrors
             AffectsCommits = false,
         });
 
-    /// <summary>25006, <c>read_only_sql_transaction</c>, as on a replica. Only writes get it.</summary>
-    /// <remarks>A routine, a lock or <c>nextval</c> runs in a session that really is read-only, so the server decides.</remarks>
+    /// <summary>25006, <c>read_only_sql_transaction</c>, as in a read-only session. Only writes get it.</summary>
+    /// <remarks>A function, a lock or <c>nextval</c> runs in a session that really is read-only, so the server decides.</remarks>
     public static Fail ReadOnly { get; } = Fail.With(new PostgresError("read only", "25006", DescribeRefusedWrite)
     {
         AffectsReads = false,

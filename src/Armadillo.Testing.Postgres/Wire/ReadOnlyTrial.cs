@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Injection;
 using static Armadillo.Testing.Postgres.Wire.WireMessages;
@@ -9,7 +10,7 @@ namespace Armadillo.Testing.Postgres.Wire;
 /// Makes the session read-only while it runs the selected statements of a request, so that the server decides which it refuses. The mode
 /// ends with its transaction, or when a savepoint is released; see <c>CommitSubTransaction</c> in PostgreSQL's xact.c.
 /// </summary>
-internal sealed class ReadOnlyTrial : MessageInjection
+internal sealed partial class ReadOnlyTrial : MessageInjection
 {
     private const string ReadOnlyTransaction = "25006";
     private const string SetReadOnly = "SET transaction_read_only = on";
@@ -29,7 +30,7 @@ internal sealed class ReadOnlyTrial : MessageInjection
     {
         { Operation: StatementOperation.Lock } or { Routine: not null } => true,
         { Operation: StatementOperation.Read, Source: { } source } => source.Contains("nextval", StringComparison.OrdinalIgnoreCase),
-        { Operation: StatementOperation.Unknown, Source: { } source } => source.StartsWith("DO", StringComparison.OrdinalIgnoreCase),
+        { Operation: StatementOperation.Unknown, Source: { } source } => Procedure().IsMatch(source),
         _ => false,
     };
 
@@ -70,6 +71,9 @@ internal sealed class ReadOnlyTrial : MessageInjection
         return true;
     }
 
+    [GeneratedRegex(@"^(?>\s|/\*.*?\*/|--.*?\n)*(?:CALL|DO)\b", RegexOptions.IgnoreCase | RegexOptions.Singleline)]
+    private static partial Regex Procedure();
+
     private static List<Bracket>? ChooseBrackets(ErrorSite site)
     {
         var selected = site.Indexes.Concat(site.LaterIndexes).ToHashSet();
@@ -84,6 +88,12 @@ internal sealed class ReadOnlyTrial : MessageInjection
             var needsWritableSession = !isTried && (mayWrite || statement.Operation == StatementOperation.Begin);
             if (statement.Source is null || (isReadOnly && needsWritableSession))
             {
+                return null;
+            }
+
+            if (isTried && !isInTransaction && Procedure().IsMatch(statement.Source))
+            {
+                // It could end the mode with a commit of its own.
                 return null;
             }
 

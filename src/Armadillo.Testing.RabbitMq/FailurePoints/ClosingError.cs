@@ -14,6 +14,8 @@ namespace Armadillo.Testing.RabbitMq.FailurePoints;
 /// <param name="getText">Gets the number of the channel and the statement, and returns the reply text.</param>
 internal sealed class ClosingError(string name, int code, Func<int, RequestStatement, string> getText) : AmqpError(name)
 {
+    private const long UnknownTag = long.MaxValue;
+
     /// <summary>The role of the only requests that get it. Default: any request does.</summary>
     public StatementRoles OnlyAt { get; init; }
 
@@ -29,29 +31,37 @@ internal sealed class ClosingError(string name, int code, Func<int, RequestState
     {
         var text = getText(channel.Number, site.Statement);
         var cause = NamesMethod ? GetMethod(site.Bytes.Span) : AmqpMethod.None;
-        if (ClosesConnection || channel.Number == 0)
+        if (channel.Number == 0)
         {
             return ErrorInjection.CreateImmediate(substitute: default, ComposeClose(channel: 0, code, text, cause), endsConnection: true);
         }
 
-        return new ChannelClosure(channel.Number, ComposeClose(channel.Number, code, text, cause));
+        if (ClosesConnection)
+        {
+            var secondOpen = Compose(channel.Number, AmqpMethod.ChannelOpen, [0]);
+            return new Closure(secondOpen, "channel.open", ComposeClose(channel: 0, code, text, cause)) { HoldsLaterRequests = true };
+        }
+
+        var rejection = ComposeRejection(channel.Number, UnknownTag, isMultiple: false, requeues: true);
+        return new Closure(rejection, UnknownTag.ToString(CultureInfo.InvariantCulture), ComposeClose(channel.Number, code, text, cause));
     }
 
-    /// <summary>Rejects a delivery that does not exist, so that the broker really closes the channel, and replaces its reason.</summary>
-    private sealed class ChannelClosure(ushort channel, byte[] close)
-        : ErrorInjection(ComposeRejection(channel, UnknownTag, isMultiple: false, requeues: true))
+    /// <summary>Breaks a rule of the protocol, so that the broker really closes, and replaces its reason.</summary>
+    /// <param name="violation">What the broker gets.</param>
+    /// <param name="complaint">A part of the broker's reason for that.</param>
+    /// <param name="close">What the client gets.</param>
+    private sealed class Closure(byte[] violation, string complaint, byte[] close) : ErrorInjection(violation)
     {
-        private const long UnknownTag = long.MaxValue;
-
         private readonly FrameAssembler _frames = new();
 
         public override bool TryRewrite(ref ReadOnlySpan<byte> data, IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
         {
             while (_frames.TryRead(ref data) is { } frame)
             {
-                if (GetChannelNumber(frame) == channel && GetMethod(frame) == AmqpMethod.ChannelClose)
+                var isOwnChannel = GetChannelNumber(frame) == GetChannelNumber(Substitute.Span);
+                if (GetMethod(frame) == AmqpMethod.ConnectionClose || (isOwnChannel && GetMethod(frame) == AmqpMethod.ChannelClose))
                 {
-                    WasInjected = frame.AsSpan().IndexOf(Encoding.ASCII.GetBytes(UnknownTag.ToString(CultureInfo.InvariantCulture))) >= 0;
+                    WasInjected = frame.AsSpan().IndexOf(Encoding.ASCII.GetBytes(complaint)) >= 0;
                     toClient.Write(WasInjected ? close : frame);
                     return true;
                 }

@@ -89,4 +89,15 @@ public sealed class SelectionTests(TestDatabase database) : IClassFixture<Observ
         await Assert.ThrowsAsync<NpgsqlException>(() => database.ExecuteAsync("LISTEN mails"));
         Assert.Equal("LISTEN jobs", Assert.Single(point.GetHitRequests()).Statement.Source);
     }
+
+    [Fact]
+    public async Task A_subscription_uses_up_a_count_only_if_the_text_has_its_verb()
+    {
+        await database.FailurePoints.SetAsync(Requests.Containing("jobs"), Fail.Disconnect.Once());
+        await database.FailurePoints.SetAsync(Requests.Containing("listen mails"), Fail.Disconnect.Once());
+
+        await database.ExecuteAsync("LISTEN jobs");
+        await Assert.ThrowsAsync<NpgsqlException>(() => database.ExecuteAsync("NOTIFY jobs"));
+        await Assert.ThrowsAsync<NpgsqlException>(() => database.ExecuteAsync("LISTEN mails"));
+    }
 }

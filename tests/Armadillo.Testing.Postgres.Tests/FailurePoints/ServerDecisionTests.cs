@@ -15,7 +15,7 @@ public sealed class ServerDecisionTests(TestDatabase database) : IClassFixture<O
 
     [Theory]
     [InlineData("SELECT pg_try_advisory_xact_lock(1)", "SELECT total()", "SELECT nextval('sprung')", "SELECT place()")]
-    [InlineData("SELECT FROM accounts FOR UPDATE", "DO 'BEGIN END'", $"SELECT total(); SELECT 1; {Order}")]
+    [InlineData("SELECT FROM accounts FOR UPDATE", "BEGIN; /* a */ DO 'BEGIN END'; COMMIT", $"SELECT total(); SELECT 1; {Order}")]
     [InlineData("BEGIN", "SELECT total()", "SAVEPOINT s", "SELECT place()", "SELECT 1", "ROLLBACK TO s", "SELECT total()", "COMMIT")]
     [InlineData("BEGIN; SELECT total(); COMMIT", "BEGIN; SELECT total() / 0", "COMMIT", "BEGIN; SELECT total(); SELECT place()", "COMMIT")]
     public async Task A_read_only_point_refuses_what_a_read_only_session_does(params string[] requests)
@@ -66,6 +66,14 @@ public sealed class ServerDecisionTests(TestDatabase database) : IClassFixture<O
             var error = await Assert.ThrowsAsync<PostgresException>(() => database.ExecuteAsync(sql));
             return $"{error.SchemaName} {error.TableName} {error.ConstraintName} {await RunPsqlAsync(database, [sql])}";
         }
+    }
+
+    [Fact]
+    public async Task A_procedure_cannot_leave_the_read_only_mode_with_a_commit()
+    {
+        await database.FailurePoints.SetAsync(Requests.Any, PostgresErrors.ReadOnly);
+
+        await Assert.ThrowsAsync<PostgresException>(() => database.ExecuteAsync($"DO 'BEGIN COMMIT; {Order}; END'"));
     }
 
     private async Task<List<string?>> RunInBothProtocolsAsync(string[] requests)

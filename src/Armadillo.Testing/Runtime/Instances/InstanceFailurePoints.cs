@@ -124,6 +124,11 @@ internal sealed class InstanceFailurePoints : IRequestTarget
             return;
         }
 
+        if (FindSuccessor()?.Address is { } moved)
+        {
+            address = new Uri($"{address.Scheme}://{moved}");
+        }
+
         var links = RequestPoints.Links!.Callers.Endpoints.First(endpoint => endpoint.Name == Name).Targets;
         foreach (var protocol in links.Select(link => link.Protocol).OfType<IWireProtocol>().Distinct())
         {
@@ -133,12 +138,14 @@ internal sealed class InstanceFailurePoints : IRequestTarget
 
     public void CheckCrash()
     {
+        ThrowIfMoved();
         _parts.ThrowIfExternal("a crash");
         _parts.Plan.CallbackServer?.Require("killed", nameof(StartedServer.Kill));
     }
 
     public async Task CrashWithReportAsync(string cause)
     {
+        ThrowIfMoved();
         var run = _parts.Run!;
         run.InjectedCrash ??= cause;
         run.IsKillRequested = true;
@@ -150,4 +157,16 @@ internal sealed class InstanceFailurePoints : IRequestTarget
     public void Note(string text) => _parts.Note(text);
 
     public Deadline GetDeadline(TimeSpan timeout) => _parts.Host.Deadlines.Within(timeout);
+
+    private LinkTarget? FindSuccessor() =>
+        FindLinksOfTests() is [var link, ..] ? RequestPoints.Links!.Faults.FirstOrDefault(fault => fault.Moves(link))?.Successor : null;
+
+    private void ThrowIfMoved()
+    {
+        if (FindSuccessor() is { Server: var successor })
+        {
+            throw new NotSupportedException(
+                $"{Name} has failed over to {successor}, which its points cannot crash. Pause the request, and kill {successor}.");
+        }
+    }
 }

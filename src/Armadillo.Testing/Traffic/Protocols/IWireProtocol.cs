@@ -18,6 +18,9 @@ public interface IWireProtocol
     /// </summary>
     bool ClientsSendInBackground => false;
 
+    /// <summary>The requests that belong to no database, so that only a failure point of the whole server can select them.</summary>
+    StatementRoles RolesWithoutDatabase => StatementRoles.None;
+
     /// <summary>Creates the reader for a new connection. All readers of a server run on one thread, so they may share state.</summary>
     ProtocolReader CreateReader();
 }

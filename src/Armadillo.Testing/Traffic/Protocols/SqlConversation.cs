@@ -78,6 +78,14 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <param name="isTruncated">Whether the end of the text is missing.</param>
     public void AddStatements(string? sql, bool isTruncated = false) => AddPreparedStatements(sql, isTruncated, parameters: []);
 
+    /// <summary>Adds statements whose text may have megabytes. Beyond 64 KiB, it reads as much again, with shortened strings.</summary>
+    /// <inheritdoc cref="AddStatements" path="/param"/>
+    public void AddLongStatements(string? sql, bool isTruncated)
+    {
+        var abridged = SqlAbridgement.Abridge(sql ?? "", hasBackslashEscapes ? SqlDialect.Backticks : SqlDialect.DollarQuotes);
+        AddStatements(sql is null ? null : abridged.Sql, isTruncated || abridged.IsTruncated);
+    }
+
     /// <summary>Adds statements whose parameters are sent separately to the request that is being read.</summary>
     /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
     /// <param name="isTruncated">Whether the end of the text is missing.</param>

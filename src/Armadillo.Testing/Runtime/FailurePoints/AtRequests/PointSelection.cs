@@ -54,7 +54,9 @@ internal sealed class PointSelection(Requests requests, Fail fail)
             return fail.ActsEveryTime ? refused : refused & ~StatementRoles.Ping;
         }
 
-        if (requests.SearchesOnlyText && fail.Action is not (FailAction.Error or FailAction.SlowStatement))
+        // The name of a channel may be meant for its messages, so a subscription must not take their count or their error.
+        var affectsAllMatches = fail is { ActsEveryTime: true, Action: FailAction.Disconnect or FailAction.Delay };
+        if (requests.SearchesOnlyText && (requests.HasSubscriptionVerb || affectsAllMatches))
         {
             return StatementRoles.Subscription;
         }

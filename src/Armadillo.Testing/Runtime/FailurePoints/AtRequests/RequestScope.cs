@@ -45,7 +45,7 @@ internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string
 
         foreach (var server in servers)
         {
-            Check(server, fail);
+            Check(server, requests, fail);
         }
 
         var registry = servers[0].RequestPoints;
@@ -103,7 +103,7 @@ internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string
         return database is null ? names : $"database {database} on {names}";
     }
 
-    private void Check(IRequestTarget server, Fail fail)
+    private void Check(IRequestTarget server, Requests requests, Fail fail)
     {
         var link = server.GetLink();
         if (fail.Error is { } error && !error.BelongsTo(link.Protocol))
@@ -117,6 +117,11 @@ internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string
         {
             throw new NotSupportedException(
                 $"The clients of {server.Name} cannot cancel a statement, so a slow one still takes effect. Use Fail.Delay or Fail.Pause.");
+        }
+
+        if (database is not null && link.Protocol is { } protocol && (requests.NamedRoles & protocol.RolesWithoutDatabase) != 0)
+        {
+            throw new NotSupportedException($"On {server.Name}, {requests} belong to no database. Set the point on the server's instance.");
         }
 
         if (database is not null && fail.Error?.RefusedRoles.HasFlag(StatementRoles.Authentication) == true)

@@ -53,6 +53,8 @@ public sealed class Requests
     /// <summary>Whether it consists of texts alone.</summary>
     internal bool SearchesOnlyText { get; private init; }
 
+    internal bool HasSubscriptionVerb { get; private init; }
+
     /// <summary>For commits, selections of which each must select some statement of the transaction.</summary>
     internal IReadOnlyList<Requests> TransactionConditions { get; private init; } = [];
 
@@ -109,7 +111,11 @@ public sealed class Requests
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(text);
         var wanted = SqlConversation.JoinLines(text);
-        return new Requests($"requests with \"{wanted}\"", new StatementTextSearch(wanted).IsIn) { SearchesOnlyText = true };
+        return new Requests($"requests with \"{wanted}\"", new StatementTextSearch(wanted).IsIn)
+        {
+            SearchesOnlyText = true,
+            HasSubscriptionVerb = wanted.Split(' ')[0].ToUpperInvariant() is "LISTEN" or "SUBSCRIBE" or "PSUBSCRIBE" or "SSUBSCRIBE",
+        };
     }
 
     /// <summary>Selects HTTP requests by their method and path.</summary>
@@ -183,6 +189,7 @@ public sealed class Requests
             NamedRoles = own.NamedRoles | others.NamedRoles,
             NamesData = NamesData || other.NamesData,
             SearchesOnlyText = SearchesOnlyText && other.SearchesOnlyText,
+            HasSubscriptionVerb = HasSubscriptionVerb || other.HasSubscriptionVerb,
             SelectsCommits = SelectsCommits || other.SelectsCommits,
             TransactionConditions = [.. own.TransactionConditions, .. others.TransactionConditions],
             ForWholeServer = hasPath ? ForWholeServer.And(other.ForWholeServer) : null,

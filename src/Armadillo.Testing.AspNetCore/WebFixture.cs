@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Armadillo.Testing.AspNetCore.Configuration;
 using Armadillo.Testing.AspNetCore.Hosting;
 using Armadillo.Testing.Fixtures;
+using Armadillo.Testing.Kits;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -14,7 +15,8 @@ namespace Armadillo.Testing;
 /// </summary>
 /// <remarks>
 /// The application starts once: before the first test that needs it, or at its first use. Its connections are observed, so faults, failure
-/// points and sweeps need no attribute.
+/// points and sweeps need no attribute. A class fixture hands its servers to the next class, with the data of the startup. For the
+/// application too, see <see cref="ReuseApplicationAttribute"/>.
 /// </remarks>
 /// <example>
 /// <code>
@@ -23,6 +25,7 @@ namespace Armadillo.Testing;
 /// </example>
 /// <typeparam name="TProgram">Any type in the assembly of the application, usually <c>Program</c>.</typeparam>
 [ObserveConnections]
+[FingerprintIgnore]
 public abstract class WebFixture<TProgram> : WebFixtureBase<TProgram>
     where TProgram : class
 {
@@ -98,7 +101,7 @@ public abstract class WebFixture<TProgram> : WebFixtureBase<TProgram>
     public TServer GetServer<TServer>(string? name = null)
         where TServer : class => _servers.GetServer<TServer>(name);
 
-    /// <summary>Stops the application and those of <c>WithWebHostBuilder</c>, and then the servers.</summary>
+    /// <summary>Stops the application and those of <c>WithWebHostBuilder</c>, and then stops or hands over the servers.</summary>
     public override async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
@@ -173,6 +176,11 @@ public abstract class WebFixture<TProgram> : WebFixtureBase<TProgram>
         : WrappedFixture(fixture, servers)
     {
         public override bool TestsShareData => fixture.TestsShareData;
+
+        protected override IEnumerable<KeyValuePair<string, string>> Settings => fixture.Settings;
+
+        protected override bool CreatesData =>
+            new Func<CancellationToken, Task>(fixture.OnStartedAsync).Method.DeclaringType != typeof(WebFixture<TProgram>);
 
         protected override void ConfigureServices(IServiceCollection services) => fixture.ConfigureFixtureServices(services);
 

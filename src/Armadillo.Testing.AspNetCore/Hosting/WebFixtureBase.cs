@@ -83,7 +83,12 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
         }
 
         var launch = _launch!;
-        launch.Host = _hosts.Add(new GuardedHostBuilder(builder, launch.Configuration!).Start(OnCreateHost));
+        launch.Host = _hosts.Add(new GuardedHostBuilder(builder, launch.Configuration!).Start(guarded =>
+        {
+            var host = OnCreateHost(guarded);
+            launch.OnStarted?.Invoke();
+            return host;
+        }));
         return launch.Host;
     }
 
@@ -108,14 +113,14 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
 
     private protected void ConfigureDefaultClient(HttpClient client) => base.ConfigureClient(client);
 
-    private protected void StartOwnApplication() => _ownHost = Start(this);
+    private protected void StartOwnApplication(Action onStarted) => _ownHost = Start(this, onStarted);
 
     private protected Task StopApplicationsAsync() => _hosts.StopAsync();
 
-    private static IHost Start(WebApplicationFactory<TProgram> factory)
+    private static IHost Start(WebApplicationFactory<TProgram> factory, Action? onStarted = null)
     {
         var outer = _launch;
-        _launch = new Launch();
+        _launch = new Launch { OnStarted = onStarted };
         try
         {
             factory.StartServer();
@@ -166,6 +171,9 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
     /// <summary>A call of <c>StartServer</c> that really starts an application.</summary>
     private sealed class Launch
     {
+        /// <summary>Can still fail the start, because the factory does not have the host yet.</summary>
+        public Action? OnStarted { get; init; }
+
         public bool HasBegun { get; set; }
 
         public ApplicationConfiguration? Configuration { get; set; }

@@ -159,6 +159,16 @@ public sealed class TestOptions
     public TopologySharing Sharing { get; set; } = TopologySharing.Fixture;
 
     /// <summary>
+    /// The maximum number of topologies for equal fixtures, 1 or more. When a test class would have to wait for another, it gets a topology
+    /// of its own, and hands it to the next class at its end. Default: 1, so that the tests take turns; no limit for a <c>WebFixture</c>.
+    /// </summary>
+    /// <remarks>
+    /// A pool grows only while classes are waiting and memory is free. <c>OnStartedAsync</c> and <c>OnceAsync</c> run once for each of its
+    /// topologies, so keep their results out of static fields.
+    /// </remarks>
+    public int? PoolSize { get; set; }
+
+    /// <summary>
     /// Which tests see what a class fixture or a one-time set-up method writes. Default: the tests of its class, and other classes only
     /// for work that runs once.
     /// </summary>
@@ -311,6 +321,7 @@ internal sealed class TestOptionsValidator : IValidateOptions<TestOptions>
                 $"MaxLogCharacters is {options.MaxLogCharacters}; it must be within 1000 to 10000000 characters."),
             (options.KeepWarm < TimeSpan.Zero || options.KeepWarm > _longestKeepWarm,
                 $"KeepWarm is {options.KeepWarm}; it must be between 0 and one day."),
+            (options.PoolSize < 1, $"PoolSize is {options.PoolSize}; it must be 1 or more."),
             (options.CleanupTimeout <= TimeSpan.Zero, $"CleanupTimeout is {options.CleanupTimeout}; it must be more than zero."),
             (options.QuietPeriod < TimeSpan.FromMilliseconds(50) || options.QuietPeriod > TimeSpan.FromMinutes(1),
                 $"QuietPeriod is {options.QuietPeriod}; it must be between 50 ms and one minute."),

@@ -3,6 +3,7 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Processes;
+using Armadillo.Testing.Specs;
 using Armadillo.Testing.Topologies;
 using Armadillo.Testing.Workspaces;
 using Microsoft.Extensions.DependencyInjection;
@@ -96,17 +97,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             ? $"with {nameof(LifecycleOptions.AllowDiskFaults)} the disks of the servers belong to the test process"
         : spec.Instances.Any(instance => instance.Container?.Network == ContainerNetwork.SharedNamespace)
             ? $"with {nameof(ContainerNetwork.SharedNamespace)} the servers communicate through the test process"
-        : spec.Instances.SelectMany(instance => instance.Container?.Mounts ?? []).FirstOrDefault(IsSharedDirectory) is { } mount
-            ? $"two servers at once would write to '{mount.Source}', unless it is mounted read-only"
-        : spec.Instances.SelectMany(instance => instance.Ports).FirstOrDefault(port => port.Number is not null) is { } port
-            ? $"port {port.Number} cannot be used by two topologies at once"
-        : null;
-
-    /// <summary>
-    /// Whether it is a directory of this machine that the container may change; not a single file, which is usually a configuration.
-    /// </summary>
-    private static bool IsSharedDirectory(ContainerMount mount) =>
-        Path.IsPathRooted(mount.Source) && !mount.IsReadOnly && !File.Exists(mount.Source);
+        : CopyConflicts.Find(spec);
 
     private async Task HandOverAsync(Started started)
     {

@@ -29,6 +29,8 @@ public sealed class ClassScope
     /// <summary>The fixtures that the class uses: those among its arguments and its type arguments.</summary>
     public IReadOnlyList<ITopologyFixture> Fixtures { get; }
 
+    private ReusedApplications? Applications { get; init; }
+
     /// <summary>
     /// Begins a test class: starts the fixtures that its constructor asks for, and those that are its type arguments. When one fails, the
     /// others are stopped.
@@ -43,7 +45,9 @@ public sealed class ClassScope
         ArgumentNullException.ThrowIfNull(assemblyRun);
         ArgumentNullException.ThrowIfNull(testClass);
         ArgumentNullException.ThrowIfNull(arguments);
-        var classFixtures = sharesFixtures ? null : new FixtureCache(assemblyRun.Services);
+        var claim = sharesFixtures ? null : assemblyRun.CreateClaim(testClass, arguments.OfType<ITopologyFixture>(), isBeforeTest: false);
+        var classFixtures = sharesFixtures ? null : new FixtureCache(assemblyRun.Services) { Claim = claim };
+        var applications = assemblyRun.ReusedApplications;
         var startedFixtures = classFixtures ?? assemblyRun.SharedFixtures;
         try
         {
@@ -57,7 +61,8 @@ public sealed class ClassScope
             await Task.WhenAll([.. startTasks.OfType<Task>(), .. typeArguments]).ConfigureAwait(false);
             List<object?> completeArguments = [.. arguments.Zip(startTasks, (argument, start) => start is null ? argument : start.GetAwaiter().GetResult())];
             List<ITopologyFixture> fixtures = [.. completeArguments.OfType<ITopologyFixture>().Concat(await Task.WhenAll(typeArguments).ConfigureAwait(false)).Distinct()];
-            return new ClassScope(testClass, completeArguments, fixtures, classFixtures, new TestServices(assemblyRun, null, testClass, fixtures));
+            var services = new TestServices(assemblyRun, null, testClass, fixtures);
+            return new ClassScope(testClass, completeArguments, fixtures, classFixtures, services) { Applications = applications };
         }
         catch (Exception e)
         {
@@ -65,12 +70,21 @@ public sealed class ClassScope
 
             // The failed start matters more than errors while stopping.
             await (classFixtures?.StopAsync(new Problems()) ?? Task.CompletedTask).ConfigureAwait(false);
+            applications.Return(classFixtures);
             throw;
         }
 
-        Task<ITopologyFixture> StartAsync(Type type) => AssemblyWideFixtures.ListTypes(testClass.Assembly).Contains(type)
-            ? assemblyRun.OwnFixtures.StartAsync(type)
-            : startedFixtures.StartAsync(type);
+        Task<ITopologyFixture> StartAsync(Type type)
+        {
+            if (AssemblyWideFixtures.ListTypes(testClass.Assembly).Contains(type))
+            {
+                return assemblyRun.OwnFixtures.StartAsync(type);
+            }
+
+            return ReusedApplications.Includes(type)
+                ? applications.BorrowAsync(type, startedFixtures, claim)
+                : startedFixtures.StartAsync(type);
+        }
     }
 
     /// <summary>Returns the arguments for an instance that serves all tests of the class. Scoped services live as long as the class.</summary>
@@ -85,6 +99,7 @@ public sealed class ClassScope
         var problems = new Problems();
         await _services.DisposeAsync(problems).ConfigureAwait(false);
         await (_classFixtures?.StopAsync(problems) ?? Task.CompletedTask).ConfigureAwait(false);
+        Applications?.Return(_classFixtures);
         return problems.All;
     }
 }

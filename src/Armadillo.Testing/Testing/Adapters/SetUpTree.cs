@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Adapters;
@@ -10,8 +11,8 @@ public sealed class SetUpTree(AssemblyRun run)
 {
     private readonly Dictionary<string, Node> _nodes = [];
 
-    /// <summary>Whether any scope has a set-up or a teardown.</summary>
-    public bool HasCode => _nodes.Values.Any(node => node.Description.HasCode);
+    /// <summary>Whether any scope has a set-up or a teardown, or a pool must know when its classes begin and end.</summary>
+    public bool HasCode => run.HasPools || _nodes.Values.Any(node => node.Description.HasCode || ReusesApplication(node.Description));
 
     /// <summary>Whether the tests of one class may run in parallel, and so wait for a worker. Default: false.</summary>
     public bool RunsMethodsInParallel { get; init; }
@@ -72,6 +73,9 @@ public sealed class SetUpTree(AssemblyRun run)
             node.Parent?.EndChild();
         }
     }
+
+    private static bool ReusesApplication(SetUpDescription description) =>
+        TestClasses.GetConstructorParameters(description.Type).Any(parameter => ReusedApplications.Includes(parameter.ParameterType));
 
     private Node? FindNode(string? id) => id is null ? null : _nodes.GetValueOrDefault(id);
 

@@ -11,6 +11,7 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
     /// <summary>The baselines with the data of a set-up.</summary>
     private readonly List<TopologyBaseline> _added = [];
     private TopologyBaseline? _ofFixture;
+    private TopologyBaseline? _origin;
     private TopologyBaseline? _active;
     private volatile bool _mayHaveChanged;
 
@@ -41,6 +42,35 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
     {
         var ofFixture = Get(topology);
         return _active ?? ofFixture;
+    }
+
+    /// <summary>Returns the baseline with which the next fixture of the topology would begin.</summary>
+    public TopologyBaseline GetOrigin(Topology topology)
+    {
+        var ofFixture = Get(topology);
+        return _origin ?? ofFixture;
+    }
+
+    /// <summary>Keeps the baseline of the fixture as the origin, and gives the fixture one that is yet to be captured.</summary>
+    public void Branch(Topology topology)
+    {
+        _origin = Get(topology);
+        _ofFixture = _origin.CreateSibling();
+        _active = null;
+    }
+
+    /// <summary>Deletes all baselines except the origin, at which the servers are.</summary>
+    public void Rewind()
+    {
+        if (_origin is not null)
+        {
+            _ofFixture!.Delete();
+            _ofFixture = _origin;
+            _origin = null;
+        }
+
+        _active = null;
+        DeleteExcept([]);
     }
 
     /// <summary>Returns whether the servers are known to be at a baseline.</summary>
@@ -85,6 +115,7 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
         }
 
         _ofFixture = null;
+        _origin = null;
         _active = null;
         _mayHaveChanged = false;
     }

@@ -36,11 +36,8 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     private Task _start = Task.CompletedTask;
     private TestBed? _testBed;
 
-    /// <summary>Where the topology must be returned; null when it belongs to this fixture alone.</summary>
-    private SharedTestBeds? _sharedTestBeds;
-
-    /// <summary>Decides which fixture may get the topology after this one; null when none may.</summary>
-    private FixtureIdentity? _handoverIdentity;
+    /// <summary>Null when no other fixture can ever get the topology.</summary>
+    private SharedTestBeds.Hold? _hold;
 
     public FixtureState State => _state;
 
@@ -51,7 +48,10 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     public TestBed? TestBed => Volatile.Read(ref _testBed);
 
     /// <summary>Whether equal fixtures may use the same servers.</summary>
-    public bool SharesServers => _sharedTestBeds is not null;
+    public bool SharesServers => _hold is { Identity.IsHandedOver: false };
+
+    /// <summary>Null unless the servers are the fixture's own until it is disposed, and may then go to an equal one.</summary>
+    public ServerHandover? Handover => _hold is { Identity.IsHandedOver: true } hold ? new(AssemblyRun!, hold) : null;
 
     /// <summary>Whether the calling code belongs to the start, as <c>Configure</c> and <c>OnStartedAsync</c> do.</summary>
     public bool IsCallerStarting => _isCallerStarting.Value;
@@ -127,7 +127,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
 
         // The callers of the start have got its exception.
         await _start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await ReleaseAsync().ConfigureAwait(false);
+        await ReleaseAsync(mayHandOver: true).ConfigureAwait(false);
     }
 
     private async Task RunStartAsync(bool needsOwnServers)
@@ -144,6 +144,10 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             if (!testBed.Preparations.Serves(definition.Fixture))
             {
                 await StartUnsharedAsync(testBed).ConfigureAwait(false);
+            }
+            else if (_hold is not null)
+            {
+                AssemblyRun!.SharedTestBeds.NoteReady(_hold);
             }
 
             outcome = FixtureState.Running;
@@ -167,32 +171,58 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         {
             CheckWithoutAdapter(candidate.Options);
         }
-        else if (identity is { IsHandedOver: true })
-        {
-            _handoverIdentity = identity;
-            if (await ServerHandover.TakeAsync(AssemblyRun.SharedTestBeds, identity, _stopping.Token).ConfigureAwait(false) is { } kept)
-            {
-                await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
-                AssemblyRun.WriteProgress($"[{kept.Topology.Name}] taken over from an earlier fixture");
-                return kept;
-            }
-        }
         else if (identity is not null)
         {
-            _sharedTestBeds = AssemblyRun.SharedTestBeds;
-            return await _sharedTestBeds.TakeAsync(candidate, identity, AssemblyRun.WriteProgress, _stopping.Token).ConfigureAwait(false);
+            _hold = await TryTakeAsync(AssemblyRun, candidate, identity).ConfigureAwait(false);
+            return _hold?.TestBed ?? await StartServersAsync(needsOwnServers).ConfigureAwait(false);
         }
 
         await candidate.StartOrDisposeAsync(_stopping.Token).ConfigureAwait(false);
         return candidate;
     }
 
+    /// <returns>Null when the topology that the pool has chosen was of no use, and is gone.</returns>
+    private async Task<SharedTestBeds.Hold?> TryTakeAsync(AssemblyRun run, TestBed candidate, FixtureIdentity identity)
+    {
+        var isPooled = identity.IsHandedOver ? identity.Application is not null : candidate.Options is { PoolSize: > 1, SharesData: false };
+        var claim = isPooled ? definition.Fixture.Owners.Claim : null;
+        var hold = await run.SharedTestBeds.TryTakeAsync(candidate, identity, claim, _stopping.Token).ConfigureAwait(false);
+        if (hold is null)
+        {
+            return null;
+        }
+
+        if (!hold.IsFirst)
+        {
+            await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
+        }
+
+        if (identity.IsHandedOver)
+        {
+            // Other classes need not wait for an application, whose startup fills no cache.
+            run.SharedTestBeds.NoteReady(hold);
+            return hold.IsFirst || await new ServerHandover(run, hold).TryTakeAsync(_stopping.Token).ConfigureAwait(false) ? hold : null;
+        }
+
+        var topology = hold.TestBed.Topology;
+        if (!hold.IsFirst)
+        {
+            hold.TestBed.HasSeveralFixtures = true;
+            run.WriteProgress($"[{topology.Name}] shared, runs in {topology.Workspace.Directory}");
+        }
+        else if (identity.Obstacle is { } obstacle)
+        {
+            run.WriteProgress($"[{topology.Name}] may not be shared: {obstacle}");
+        }
+
+        return hold;
+    }
+
     private async Task StartUnsharedAsync(TestBed shared)
     {
         AssemblyRun!.WriteProgress($"[{shared.Topology.Name}] not shared: {definition.Name}.OnStartedAsync changes the fixture itself");
         Volatile.Write(ref _testBed, null);
-        _sharedTestBeds = null;
-        await AssemblyRun.SharedTestBeds.ReturnAsync(shared).ConfigureAwait(false);
+        await AssemblyRun.SharedTestBeds.ReturnAsync(Interlocked.Exchange(ref _hold, null)!).ConfigureAwait(false);
         var (testBed, _) = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers: true);
         await testBed.StartOrDisposeAsync(_stopping.Token).ConfigureAwait(false);
         await CreateDataAsync(testBed).ConfigureAwait(false);
@@ -233,7 +263,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             testBed.Topology.Workspace.Keep(definition.GetBaselineApplication() is null
                 ? $"{definition.Name}.OnStartedAsync failed"
                 : $"{definition.Name} could not create its data");
-            await ReleaseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ReleaseAsync(mayHandOver: false).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
@@ -251,23 +281,22 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         await testBed.Topology.Parts.HeldFailurePoints.ConfirmAsync(owner: null, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task ReleaseAsync()
+    private async Task ReleaseAsync(bool mayHandOver)
     {
         if (Interlocked.Exchange(ref _testBed, null) is not { } testBed)
         {
             return;
         }
 
-        if (_handoverIdentity is not null && TestScope.Find(AssemblyRun) is null && ServerHandover.CanBeKept(testBed)
-            && AssemblyRun is { HasEnded: false })
+        if (mayHandOver && TestScope.Find(AssemblyRun) is null && AssemblyRun is { HasEnded: false } && Handover is { CanBeKept: true })
         {
             testBed.Release(definition.Fixture);
-            AssemblyRun.SharedTestBeds.Keep(testBed, _handoverIdentity);
+            await AssemblyRun.SharedTestBeds.ReturnAsync(_hold!).ConfigureAwait(false);
             return;
         }
 
         // Only a shared topology has a next test that needs the cleanup.
-        if (_sharedTestBeds is null)
+        if (!SharesServers)
         {
             testBed.BeginStop();
         }
@@ -278,13 +307,17 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         }
 
         testBed.Release(definition.Fixture);
-        if (_sharedTestBeds is null)
+        if (_hold is null)
         {
             await testBed.DisposeAsync().ConfigureAwait(false);
         }
+        else if (SharesServers)
+        {
+            await AssemblyRun!.SharedTestBeds.ReturnAsync(_hold).ConfigureAwait(false);
+        }
         else
         {
-            await _sharedTestBeds.ReturnAsync(testBed).ConfigureAwait(false);
+            await AssemblyRun!.SharedTestBeds.StopAsync(_hold).ConfigureAwait(false);
         }
     }
 }

@@ -1,19 +1,46 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Specs;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;
 
 /// <summary>
-/// Passes the servers of a disposed fixture on to the next equal one. Both must name the same code as their baseline application,
-/// the servers must hold nothing but what that code has written, and no client of the earlier fixture may be left.
+/// Passes the servers of a disposed fixture on to the next equal one. Both must run the same application, the servers must hold nothing
+/// but what its startup has written, and no client of the earlier fixture may be left.
 /// </summary>
-internal static class ServerHandover
+internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
 {
+    /// <summary>Whether an earlier fixture has had the servers.</summary>
+    public bool IsTakenOver => !hold.IsFirst;
+
+    /// <summary>Whether the next fixture may get the servers.</summary>
+    public bool CanBeKept => TestBed is { UnusableReason: null, NeedsReplacement: false }
+        && Baseline is { HasOnlyFixtureData: true, HasOnlyOwnKitServers: true } && !HasKeptObjects
+        && (HasOwnApplication ? CanBeRewound : TestBed.CanBeReplaced && !SetUpData.Of(TestBed).HasSaved);
+
+    private TestBed TestBed => hold.TestBed;
+
+    private Topology Topology => TestBed.Topology;
+
+    private BaselineStore Store => TestBed.Services.GetRequiredService<BaselineStore>();
+
+    private TopologyBaseline Baseline => Store.GetOrigin(Topology);
+
+    /// <summary>Whether each fixture starts the application again. A baseline application runs only once for its servers.</summary>
+    private bool HasOwnApplication => hold.Identity.Application is not null;
+
+    private bool HasKeptObjects => Baseline.Servers.Any(server => server.HasKeptObjects);
+
+    private bool CanBeRewound =>
+        run.SharedTestBeds.MayHandOver(hold.Identity) && Topology.Parts is { HeldFailurePoints.IsEmpty: true, Faults.Active: [] };
+
     /// <summary>Returns whether code depends on no object, such as its fixture or the fixtures of other servers.</summary>
     public static bool CapturesNothing(Delegate code)
     {
@@ -27,51 +54,135 @@ internal static class ServerHandover
             && type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).Length == 0);
     }
 
-    /// <summary>Returns whether the next fixture may get the servers.</summary>
-    public static bool CanBeKept(TestBed testBed) =>
-        testBed is { UnusableReason: null, NeedsReplacement: false, CanBeReplaced: true }
-        && !SetUpData.Of(testBed).HasSaved && GetBaseline(testBed) is { HasOnlyFixtureData: true, HasOnlyOwnKitServers: true } baseline
-        && !baseline.Servers.Any(server => server.HasKeptObjects);
-
-    /// <summary>Returns servers that are exactly at their baseline; null when there are none.</summary>
-    public static async Task<TestBed?> TakeAsync(SharedTestBeds testBeds, FixtureIdentity identity, CancellationToken cancellationToken)
+    /// <summary>Brings the servers of an earlier fixture exactly to the state after the startup, or stops them.</summary>
+    public async Task<bool> TryTakeAsync(CancellationToken cancellationToken)
     {
-        if (testBeds.TakeKept(identity) is not { } testBed)
-        {
-            return null;
-        }
-
-        var isAtBaseline = false;
+        string? refusal;
         try
         {
-            var baseline = GetBaseline(testBed);
-            isAtBaseline = !await MayHaveClientsAsync(baseline, cancellationToken).ConfigureAwait(false)
-                && await baseline.IsUntouchedAsync(cancellationToken).ConfigureAwait(false);
-            baseline.MakeProvisional(hasOnlyFixtureData: true);
-        }
-        finally
-        {
-            if (!isAtBaseline)
+            refusal = await FindLastingRefusalAsync(cancellationToken).ConfigureAwait(false);
+            if (refusal is not null && HasOwnApplication)
             {
-                await testBeds.DiscardAsync(testBed).ConfigureAwait(false);
+                GiveUp(refusal);
             }
+
+            refusal ??= await TryRestoreAsync(cancellationToken).ConfigureAwait(false) ? null : "its data differs from the baseline";
+        }
+        catch (Exception e)
+        {
+            // The end of the run reports a crash, which is not the fault of this fixture.
+            refusal = e.GetFirstLine();
         }
 
-        return isAtBaseline ? testBed : null;
+        if (refusal is null)
+        {
+            run.WriteProgress($"[{Topology.Name}] taken over from an earlier fixture");
+            return true;
+        }
+
+        run.WriteProgress(Topology.HideSecrets($"[{Topology.Name}] not taken over, because {refusal}"));
+        await run.SharedTestBeds.DiscardAsync(hold).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return false;
     }
 
-    private static Task<bool> MayHaveClientsAsync(TopologyBaseline baseline, CancellationToken cancellationToken)
+    /// <summary>Lets all later fixtures of this type start servers of their own.</summary>
+    public void GiveUp(string reason) => run.SharedTestBeds.EndHandovers(hold.Identity, Topology.HideSecrets(reason));
+
+    /// <summary>Returns whether the application that has just started again has left the data as it was.</summary>
+    public async Task<bool> IsUnchangedAsync(CancellationToken cancellationToken)
     {
+        SetUpData.Of(TestBed).AddNotes(await Topology.Activity.WaitForBaselineAsync(cancellationToken).ConfigureAwait(false));
+        foreach (var server in Baseline.Servers)
+        {
+            server.BeginCapture();
+        }
+
+        return await Baseline.FindChangedServersAsync(cancellationToken).ConfigureAwait(false) is [];
+    }
+
+    /// <summary>Saves the state after the startup of the fixture's own application for the next fixture, if one can use it.</summary>
+    /// <param name="hasOwnServices">Whether the service container has more than options from this fixture.</param>
+    /// <param name="createsData">Whether the fixture may write after the startup.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task SaveStartupAsync(bool hasOwnServices, bool createsData, CancellationToken cancellationToken)
+    {
+        if (Baseline.State == BaselineState.Missing)
+        {
+            if (FindObstacle(hasOwnServices) is { } obstacle)
+            {
+                GiveUp(obstacle);
+            }
+
+            if (!run.SharedTestBeds.MayHandOver(hold.Identity))
+            {
+                return;
+            }
+
+            Baseline.UseFixtureStartup();
+            var notes = await Topology.CancelOnCrashAsync(Baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+            SetUpData.Of(TestBed).AddNotes(notes);
+            Baseline.MakeProvisional(hasOnlyFixtureData: true);
+        }
+
+        Baseline.MakeFinal();
+        if (createsData || hold.Claim is not { IsBeforeTest: true })
+        {
+            Store.Branch(Topology);
+        }
+    }
+
+    private string? FindObstacle(bool hasOwnServices)
+    {
+        if (hasOwnServices)
+        {
+            return "it registers services, which may depend on its application";
+        }
+
+        if (hold.Identity.ExcludesFromReset)
+        {
+            return "the data in ExcludeFromReset would reach the next class";
+        }
+
+        var restorable = Baseline.KitServers.Except(Baseline.FindServersWithOneBaseline()).Select(server => server.Instance.Name).ToList();
+        var spec = Topology.Plan.Spec;
+        if (spec.Parts.FirstOrDefault(part => !part.Instances.Any(instance => restorable.Contains(instance.Name))) is { } other)
+        {
+            return $"no kit can restore {other.Name} for another application";
+        }
+
+        return CopyConflicts.Find(spec) ?? hold.Identity.Obstacle;
+    }
+
+    private async Task<string?> FindLastingRefusalAsync(CancellationToken cancellationToken)
+    {
+        if (!hold.Identity.CanShareWith(hold.Entry.Starter))
+        {
+            return "the instances of the fixture differ in their fields, settings or servers";
+        }
+
         // A connection that waits in a pool belongs to nobody.
         ConnectionPools.ClearCheckedPools();
-        foreach (var server in baseline.Servers)
+        foreach (var server in Baseline.Servers)
         {
             server.ClosePooledConnections();
         }
 
-        return baseline.Topology.Activity.MayHaveClientsAsync(cancellationToken);
+        var hasClients = await Topology.Activity.MayHaveClientsAsync(cancellationToken).ConfigureAwait(false);
+        return hasClients ? "a connection has stayed open after the fixture was disposed" : null;
     }
 
-    private static TopologyBaseline GetBaseline(TestBed testBed) =>
-        testBed.Services.GetRequiredService<BaselineStore>().Get(testBed.Topology);
+    private async Task<bool> TryRestoreAsync(CancellationToken cancellationToken)
+    {
+        if (HasOwnApplication)
+        {
+            await SetUpData.Of(TestBed).RewindAsync(TestBed, cancellationToken).ConfigureAwait(false);
+            TestBed.Preparations.Reset();
+            TestBed.RememberedTopology = null;
+            TestBed.TestCount = 0;
+        }
+
+        Baseline.MakeProvisional(hasOnlyFixtureData: true);
+        return !TestBed.NeedsReplacement && !HasKeptObjects && await Baseline.IsUntouchedAsync(cancellationToken).ConfigureAwait(false);
+    }
 }

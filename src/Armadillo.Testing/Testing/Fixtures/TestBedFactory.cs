@@ -104,6 +104,11 @@ internal static class TestBedFactory
                 OnStarted = FailurePointOwnership.ApplyToRequestPoints,
             };
             ApplyAssumptions(testBed, assemblyRun);
+            if (definition.Fixture is IFixtureWrapper { Wrapped: WrappedFixture wrapped, Owners.Claim: not null } && !options.SharesData)
+            {
+                return (testBed, wrapped.Identify(definition.Fixture, testBed, registrations));
+            }
+
             var application = definition.GetBaselineApplication()?.Code;
             var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);
             var isHandedOver = needsOwnServers && isSelfContained && options is { Sharing: TopologySharing.Fixture, SharesData: false }

@@ -1,16 +1,19 @@
 using System.ComponentModel;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Configuration;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Specs;
+using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;
 
 /// <summary>
 /// Runs the servers of an <see cref="IFixtureWrapper"/> as a system, with the name and the attributes of that wrapper. No equal fixture
-/// shares them.
+/// shares them, but the next one may take them over.
 /// </summary>
 /// <param name="wrapper">The object that tests and adapters know.</param>
 /// <param name="servers">The servers, each with a unique name.</param>
@@ -21,6 +24,16 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
 
     /// <summary>The points of the last test that has used the application with exclusive access.</summary>
     private volatile LocalFailurePoints? _testPoints;
+
+    /// <summary>The registrations before those of the user.</summary>
+    private List<ServiceDescriptor> _kitServices = [];
+    private bool _hasOwnServices;
+
+    /// <summary>The configuration that the wrapper gives to its application.</summary>
+    protected abstract IEnumerable<KeyValuePair<string, string>> Settings { get; }
+
+    /// <summary>Whether the wrapper may write to the servers after its application has started.</summary>
+    protected abstract bool CreatesData { get; }
 
     /// <summary>Makes the wrapper known to the run. Call this as soon as <see cref="IFixtureWrapper.Wrapped"/> has its value.</summary>
     public void Register() => Access.Host.Register();
@@ -59,23 +72,46 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         await handleAsync().ConfigureAwait(false);
     }
 
+    internal FixtureIdentity Identify(object outer, TestBed candidate, ServiceRegistrations registrations)
+    {
+        _hasOwnServices = !registrations.All.Except(_kitServices).All(FixtureIdentity.ConfiguresLibraryOptions);
+        return new FixtureIdentity(outer, candidate, registrations, createsData: false, isReset: static () => true)
+        {
+            IsHandedOver = true,
+            Application = FixtureIdentity.DescribeApplication(outer, Settings),
+        };
+    }
+
     /// <summary>Starts an application that keeps the addresses of the servers. Call this in <c>OnStartedAsync</c>.</summary>
-    /// <param name="start">Blocks until the application has started.</param>
+    /// <param name="start">
+    /// Blocks until the application has started, and then calls its argument. If either throws, it stops the application, and can be
+    /// called again.
+    /// </param>
     /// <param name="cancellationToken">Cancels the wait, as the crash of a server does.</param>
     /// <exception cref="InvalidOperationException">The application failed. The message has the advice of the kits.</exception>
-    protected async Task StartApplicationAsync(Action start, CancellationToken cancellationToken)
+    protected async Task StartApplicationAsync(Action<Action> start, CancellationToken cancellationToken)
     {
         var testBed = Access.GetTestBed();
         var name = testBed.FixtureName;
         testBed.ForbidReplacement($"Fresh servers would have other addresses than those that the application of {name} was started with.");
+        var handover = Access.Host.Handover;
         try
         {
-            await Topology.CancelOnCrashAsync(token => Task.Run(start, token).WaitAsync(token), cancellationToken).ConfigureAwait(false);
+            if (handover is not { IsTakenOver: true } || !await TryRestartAsync(start, handover, cancellationToken).ConfigureAwait(false))
+            {
+                await RunAsync(_ => start(static () => { }), cancellationToken).ConfigureAwait(false);
+            }
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
         {
             string[] sentences = [$"{name} failed to start: {e.Message}", .. KitAdvice.Find(testBed.Services, e)];
             throw new InvalidOperationException(testBed.Topology.HideSecrets(string.Join('\n', sentences)), e);
+        }
+
+        if (handover is not null)
+        {
+            LibraryWork.Enter();
+            await handover.SaveStartupAsync(_hasOwnServices, CreatesData, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -89,6 +125,37 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         var system = new SystemSpec(servers);
         SystemSettings.AddSections(services, system);
         ((ITopologySpec)system).AddServices(services);
+        _kitServices = [.. services];
+    }
+
+    private Task RunAsync(Action<CancellationToken> blockingWork, CancellationToken cancellationToken) =>
+        Topology.CancelOnCrashAsync(token => Task.Run(() => blockingWork(token), token).WaitAsync(token), cancellationToken);
+
+    /// <summary>Starts the application on the data of an earlier start. If it fails or writes, the servers are replaced.</summary>
+    private async Task<bool> TryRestartAsync(Action<Action> start, ServerHandover handover, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RunAsync(token => start(() => ThrowIfChanged(token)), cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
+        {
+            handover.GiveUp($"the application cannot start on the data of an earlier start: {e.GetFirstLine()}");
+        }
+
+        await Access.GetTestBed().StartAgainAsync(cancellationToken).ConfigureAwait(false);
+        return false;
+
+        void ThrowIfChanged(CancellationToken token)
+        {
+            // This thread may have built the application, and its wait is not the application's work.
+            ApplicationThreads.Leave();
+            if (!handover.IsUnchangedAsync(token).GetAwaiter().GetResult())
+            {
+                throw new InvalidOperationException("It writes at every start.");
+            }
+        }
     }
 
     /// <summary>Returns the instances with the addresses for tests, which differ from those for other instances.</summary>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Ownership;
 
@@ -15,6 +16,9 @@ internal sealed class FixtureOwners
 
     /// <summary>Whether an adapter has started the fixture for a class that asks for it.</summary>
     public bool IsSupplied => _isSupplied;
+
+    /// <summary>The class for which an adapter starts the fixture; null for a fixture of the run, or one that code starts.</summary>
+    public PoolClaim? Claim { get; set; }
 
     public void AddRun() => _includesRun = true;
 

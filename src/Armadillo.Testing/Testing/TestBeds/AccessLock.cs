@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Armadillo.Testing.TestBeds;
 
 /// <summary>
@@ -10,6 +12,7 @@ internal sealed class AccessLock
     private volatile int _holderCount;
     private bool _isShared;
     private long _entryCount;
+    private long _waitTimestamp;
 
     /// <summary>Whether a test is inside.</summary>
     public bool IsHeld => _holderCount > 0;
@@ -71,6 +74,11 @@ internal sealed class AccessLock
                 return;
             }
 
+            if (_waiters.Count == 0)
+            {
+                _waitTimestamp = Stopwatch.GetTimestamp();
+            }
+
             waiter = new Waiter(isShared);
             _waiters.AddLast(waiter);
         }
@@ -79,12 +87,16 @@ internal sealed class AccessLock
         await waiter.Admitted.Task.ConfigureAwait(false);
     }
 
-    public void Leave()
+    /// <returns>For how long anybody has been waiting since the last call.</returns>
+    public TimeSpan Leave()
     {
         lock (_lock)
         {
+            var waited = _waiters.Count > 0 ? Stopwatch.GetElapsedTime(_waitTimestamp) : TimeSpan.Zero;
+            _waitTimestamp = Stopwatch.GetTimestamp();
             _holderCount--;
             AdmitWaiters();
+            return waited;
         }
     }
 

@@ -8,7 +8,9 @@ namespace Armadillo.Testing.TestBeds;
 /// <summary>What decides whether a fixture may use the topology of another one. Taken before the fixture starts.</summary>
 internal sealed class FixtureIdentity
 {
-    private readonly Type _fixtureType;
+    private const BindingFlags DeclaredFields =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
     private readonly Fingerprint _spec;
     private readonly Fingerprint _services;
     private readonly Func<bool> _isReset;
@@ -24,9 +26,9 @@ internal sealed class FixtureIdentity
     public FixtureIdentity(object fixture, TestBed candidate, ServiceRegistrations registrations, bool createsData, Func<bool> isReset)
     {
         _isReset = isReset;
-        _fixtureType = fixture.GetType();
+        FixtureType = fixture.GetType();
         _spec = Fingerprint.OfSpec(candidate.Spec.GetType().Name, candidate.Spec);
-        _data = createsData ? Fingerprint.OfObject(_fixtureType.Name, fixture) : null;
+        _data = createsData ? Fingerprint.OfObject(FixtureType.Name, fixture) : null;
 
         // The result of the registration counts, because it shows everything that had an influence: overrides, arguments, static state.
         _services = Fingerprint.OfObject("Services", new
@@ -41,6 +43,11 @@ internal sealed class FixtureIdentity
             : (service, FindHeldInstance(service, fixture));
     }
 
+    public Type FixtureType { get; }
+
+    /// <summary>What the startup of its own application may depend on; null for a fixture that runs none.</summary>
+    public Fingerprint? Application { get; init; }
+
     /// <summary>Whether the servers are its own until it is disposed, instead of being shared with fixtures that are alive.</summary>
     public bool IsHandedOver { get; init; }
 
@@ -51,9 +58,29 @@ internal sealed class FixtureIdentity
     public bool ExcludesFromReset => _spec.Parts.Any(part => part.Path.Contains(".ExcludeFromReset[", StringComparison.Ordinal));
 
     /// <summary>Says what keeps it from sharing with fixtures that look equal; null when it is described completely.</summary>
-    public string? Obstacle => (_spec.FirstOpaquePart ?? _services.FirstOpaquePart ?? _data?.FirstOpaquePart) is { } part
+    public string? Obstacle => (_spec.FirstOpaquePart ?? _services.FirstOpaquePart ?? (Application ?? _data)?.FirstOpaquePart) is { } part
         ? $"{part.Path} is {part.Text}, whose content cannot be compared"
         : null;
+
+    /// <summary>Returns the value of <see cref="Application"/>: the settings of a fixture, and the fields that its user has added.</summary>
+    public static Fingerprint DescribeApplication(object fixture, IEnumerable<KeyValuePair<string, string>> settings)
+    {
+        var values = settings.OrderBy(entry => entry.Key, StringComparer.Ordinal)
+            .ToDictionary(entry => entry.Key, object? (entry) => entry.Value);
+        for (var type = fixture.GetType(); type?.IsDefined(typeof(IExcludesFields), inherit: false) is false; type = type.BaseType)
+        {
+            foreach (var field in type.GetFields(DeclaredFields))
+            {
+                values[$"{type.Name}.{field.Name.Split('>')[0].TrimStart('<')}"] = field.GetValue(fixture);
+            }
+        }
+
+        return Fingerprint.OfObject(fixture.GetType().Name, values);
+    }
+
+    /// <summary>Returns whether both fixtures count against the same limit. Those with an application do even if they differ.</summary>
+    public bool IsInPoolOf(FixtureIdentity other) =>
+        Application is null && other.Application is null ? CanShareWith(other) : FixtureType == other.FixtureType;
 
     /// <summary>Returns whether both fixtures can use one topology.</summary>
     /// <param name="other">A fixture that uses or has used the topology.</param>
@@ -65,14 +92,19 @@ internal sealed class FixtureIdentity
             return false;
         }
 
+        if (Application is not null)
+        {
+            return other.Application is not null && Application.Matches(other.Application);
+        }
+
         var hasSameData = _data is null || other._data is null ? _data == other._data : _data.Matches(other._data);
 
         // Without a reset, each class adds its data to that of the others, once.
-        return hasSameData || (_fixtureType != other._fixtureType && !_isReset());
+        return hasSameData || (FixtureType != other.FixtureType && !_isReset());
     }
 
     /// <summary>Their results are compared instead, since the code that sets them often captures the whole fixture.</summary>
-    private static bool ConfiguresLibraryOptions(ServiceDescriptor service) =>
+    public static bool ConfiguresLibraryOptions(ServiceDescriptor service) =>
         service.ServiceType == typeof(IConfigureOptions<ArmadilloOptions>) || service.ServiceType == typeof(IConfigureOptions<TestOptions>);
 
     /// <summary>Tests expect an object in the container to be the one that their fixture holds, such as a fake clock.</summary>
@@ -89,7 +121,7 @@ internal sealed class FixtureIdentity
     {
         for (var type = fixture.GetType(); type is not null; type = type.BaseType)
         {
-            var fields = type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly);
+            var fields = type.GetFields(DeclaredFields);
             if (Array.Exists(fields, field => ReferenceEquals(field.GetValue(fixture), instance)))
             {
                 return true;

@@ -46,6 +46,15 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Gets each topology when it has started, before any code of the fixture does.</summary>
     public Action<Topology>? OnStarted { get; init; }
 
+    /// <summary>Whether a pool has started it beside an equal one. Only the first leaves servers for the next run.</summary>
+    public bool IsCopy { get; set; }
+
+    /// <summary>Whether a second fixture has joined the one that has started it.</summary>
+    public bool HasSeveralFixtures { get; set; }
+
+    /// <summary>Why its pool has given it to several classes at once; null when it has not.</summary>
+    public TimeLoss? CauseOfTurns { get; set; }
+
     /// <summary>Whether nothing depends on these very servers.</summary>
     public bool CanBeReplaced => _replacementObstacle is null;
 
@@ -209,6 +218,13 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         }
     }
 
+    /// <summary>Replaces the topology in the middle of the preparation of its only fixture, which then goes on.</summary>
+    public async Task StartAgainAsync(CancellationToken cancellationToken)
+    {
+        RecordIfUnclean(await StopAsync().ConfigureAwait(false));
+        await StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Lets others that do not disturb the servers join a caller that has the topology to itself.</summary>
     public void Share()
     {
@@ -219,10 +235,14 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Lets others use the topology.</summary>
     public void Leave()
     {
-        Access.Leave();
+        var waited = Access.Leave();
+        if (TestCount > 0 && waited > TimeSpan.Zero)
+        {
+            Summary?.AddWait(FixtureName, CauseOfTurns ?? PoolGrowth.ExplainTurns(this), Order, waited);
+        }
 
         // Not earlier, because people wait for the first test.
-        if (TestCount > 0 && !IsDisposed && _standby.Value is { } standby
+        if (TestCount > 0 && !IsDisposed && !IsCopy && _standby.Value is { } standby
             && AvailableMemory.Read() >= Topology.Instances.Count * Options.ReservedMemoryPerInstance)
         {
             standby.StartForNextRun();

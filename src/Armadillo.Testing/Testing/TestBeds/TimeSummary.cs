@@ -16,6 +16,9 @@ internal sealed class TimeSummary
 
     /// <summary>What the time of all resets was spent on.</summary>
     private readonly Dictionary<(string Fixture, TimeLoss Loss), TimeSpan> _costs = [];
+
+    /// <summary>For each test bed: how long at least one test was waiting for it, and the latest cause.</summary>
+    private readonly Dictionary<long, (string Fixture, TimeLoss Loss, TimeSpan Time)> _waits = [];
     private TimeSpan _resetTime;
     private TimeSpan _testTime;
 
@@ -64,6 +67,14 @@ internal sealed class TimeSummary
         }
     }
 
+    public void AddWait(string fixture, TimeLoss loss, long testBed, TimeSpan time)
+    {
+        lock (_lock)
+        {
+            _waits[testBed] = (fixture, loss, _waits.GetValueOrDefault(testBed).Time + time);
+        }
+    }
+
     /// <summary>Returns a line for each cause; none for a healthy run.</summary>
     /// <param name="runTime">How long the run took.</param>
     public List<string> Describe(TimeSpan runTime)
@@ -91,6 +102,13 @@ internal sealed class TimeSummary
             foreach (var (fixture, loss, _, time) in Add(_slowStarts))
             {
                 lines.Add(Format(fixture, "the baseline was captured late", time, loss));
+            }
+
+            var longWaits = _waits.Values.Where(wait => wait.Time >= _noticeableTime && wait.Time > runTime / 4);
+            foreach (var (fixture, loss, time) in longWaits.OrderByDescending(wait => wait.Time).DistinctBy(wait => wait.Fixture))
+            {
+                var what = FormattableString.Invariant($"tests waited for their turn during {100 * time / runTime:0}% of the run");
+                lines.Add(Format(fixture, what, time, loss));
             }
         }
 

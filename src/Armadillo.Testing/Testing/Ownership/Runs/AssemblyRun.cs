@@ -64,6 +64,10 @@ public sealed class AssemblyRun : IAsyncDisposable
             Environment.GetEnvironmentVariable,
             static line => ConsoleLine.WriteAlways(Environment.NewLine + line),
             _services.GetRequiredService<TimeProvider>());
+        var time = _services.GetRequiredService<TimeProvider>();
+        SharedTestBeds = new SharedTestBeds(time, static () => AvailableMemory.Read(), WarnOnce);
+        ReusedApplications = new ReusedApplications(_services, time, WarnOnce);
+        HasPools = TryConfigure(() => _services.GetRequiredService<IOptions<TestOptions>>().Value) is { PoolSize: > 1 };
         SharedFixtures = new FixtureCache(_services) { IsForAssembly = true };
         SuiteSweep = CreateSuiteSweep();
         Assumptions = TryConfigure(() => Assumptions.For(_services.GetRequiredService<IOptions<TestOptions>>().Value))
@@ -105,7 +109,12 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal ILoggerFactory LoggerFactory => _services.GetRequiredService<ILoggerFactory>();
 
-    internal SharedTestBeds SharedTestBeds { get; } = new();
+    internal SharedTestBeds SharedTestBeds { get; }
+
+    internal ReusedApplications ReusedApplications { get; }
+
+    /// <summary>Whether the settings of the run let pools grow. A fixture can also set that for itself.</summary>
+    internal bool HasPools { get; }
 
     internal LeaseQueue LeaseQueue { get; } = new();
 
@@ -154,7 +163,8 @@ public sealed class AssemblyRun : IAsyncDisposable
     public void Prewarm(IEnumerable<Type> testClasses)
     {
         ArgumentNullException.ThrowIfNull(testClasses);
-        foreach (var type in testClasses.SelectMany(TestClasses.GetUndeclaredFixtures).Distinct())
+        foreach (var type in testClasses.SelectMany(TestClasses.GetUndeclaredFixtures).Distinct()
+            .Where(type => !ReusedApplications.Includes(type)))
         {
             _ = SharedFixtures.StartAsync(type);
         }
@@ -232,6 +242,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         }
 
         await SharedFixtures.StopAsync(problems).ConfigureAwait(false);
+        await ReusedApplications.StopAsync(problems).ConfigureAwait(false);
         await OwnFixtures.StopAsync(problems).ConfigureAwait(false);
         await EndRemainingFixturesAsync(problems).ConfigureAwait(false);
         await problems.TryAsync(SharedTestBeds.StopAsync).ConfigureAwait(false);
@@ -261,6 +272,25 @@ public sealed class AssemblyRun : IAsyncDisposable
         var owned = _fixtures.FindAll(fixture => fixture.Owners.Includes(scope));
         var ofAssembly = owned.Where(fixture => fixture.IsRunning && AssemblyWideFixtures.ListTypes(assembly).Contains(fixture.GetType()));
         return [.. ofAssembly.Union(owned.Where(fixture => RequiresDeclarations || fixture is IFixtureWrapper).Where(NeedsLease))];
+    }
+
+    /// <summary>Returns the claim for the fixtures of a class; null while the suite is swept, which uses no pool.</summary>
+    /// <param name="testClass">The class.</param>
+    /// <param name="fixtures">Its fixtures, of which some may be running.</param>
+    /// <param name="isBeforeTest">Whether a test follows their start directly.</param>
+    internal PoolClaim? CreateClaim(Type testClass, IEnumerable<ITopologyFixture> fixtures, bool isBeforeTest)
+    {
+        if (SuiteSweep is not null)
+        {
+            return null;
+        }
+
+        return new PoolClaim
+        {
+            CanShare = testBed => testBed.SharesData || TestClasses.MayShare(testClass, testBed),
+            Held = [.. fixtures.Select(fixture => fixture.TestBed).OfType<TestBed>()],
+            IsBeforeTest = isBeforeTest,
+        };
     }
 
     internal void WarnOnce(string text)

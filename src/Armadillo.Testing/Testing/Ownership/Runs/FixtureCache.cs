@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Ownership;
@@ -14,6 +15,9 @@ internal sealed class FixtureCache(IServiceProvider services)
     /// <summary>Whether its fixtures serve several classes.</summary>
     public bool IsForAssembly { get; init; }
 
+    /// <summary>Null unless its fixtures live as long as one class.</summary>
+    public PoolClaim? Claim { get; init; }
+
     /// <summary>Creates and starts a fixture. A failed start fails every test that needs the fixture.</summary>
     public Task<ITopologyFixture> StartAsync(Type type) => StartAsync(type, model: null);
 
@@ -24,6 +28,7 @@ internal sealed class FixtureCache(IServiceProvider services)
     {
         var creation = _fixtures.GetOrAdd(type, _ => new Lazy<Task<ITopologyFixture>>(() => Task.Run(() => Create(type, model))));
         var fixture = await creation.Value.ConfigureAwait(false);
+        fixture.Owners.Claim ??= Claim;
         await fixture.StartAsync().ConfigureAwait(false);
         return fixture;
     }

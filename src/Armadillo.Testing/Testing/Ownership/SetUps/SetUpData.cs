@@ -20,7 +20,7 @@ internal sealed class SetUpData(BaselineStore store)
 
     public BaselineStore Store => store;
 
-    public OnceWorks OnceWorks { get; } = new();
+    public OnceWorks OnceWorks { get; private set; } = new();
 
     /// <summary>Whether a set-up has had the servers. Until then, all tests have the baseline of the fixture.</summary>
     public bool IsInUse => !_leases.IsEmpty;
@@ -155,6 +155,17 @@ internal sealed class SetUpData(BaselineStore store)
         {
             throw testBed.CreateReplacementException("Fresh servers cannot be started during OnceAsync.");
         }
+    }
+
+    /// <summary>Undoes and forgets what a fixture and its set-ups have written. If that fails, the test bed needs a replacement.</summary>
+    public async Task RewindAsync(TestBed testBed, CancellationToken cancellationToken)
+    {
+        await TryRestoreAsync(testBed, store.GetOrigin(testBed.Topology), cancellationToken).ConfigureAwait(false);
+        store.Rewind();
+        _leases = [];
+        _notes.Clear();
+        OnceWorks = new OnceWorks();
+        CreatingClass = null;
     }
 
     private static async Task SwitchOrLeaveAsync(TestBed testBed, Func<Task> switchAsync)

@@ -163,6 +163,7 @@ public sealed class SetUpScope
             await SetUp.Observer.OnEndingAsync().ConfigureAwait(false);
             await SetUp.Servers.EndAsync().ConfigureAwait(false);
         });
+        Run.ReusedApplications.Return(this);
         SetUp.Observer.LetOthersBegin();
     }
 

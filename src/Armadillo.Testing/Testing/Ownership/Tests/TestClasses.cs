@@ -2,7 +2,9 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Ownership;
 
@@ -102,6 +104,16 @@ internal static class TestClasses
         var types = GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
         return !types.Contains(typeof(Topology)) && !types.Contains(typeof(FailurePointSet))
             && !types.Append(testClass).Any(IsExclusiveOnSharedData) && !AsksForServer(types, testBed, fixtures);
+    }
+
+    /// <summary>Predicts <see cref="CanShare"/> before the fixtures of a class run. A wrong answer only costs time.</summary>
+    public static bool MayShare(Type testClass, TestBed testBed)
+    {
+        var types = GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
+        var isFixtureExclusive = testBed.Topology.Plan.Spec.Parts.Any(part => part.Source is ITopologySpec { IsFixtureExclusive: true });
+        return CanShare(testClass, testBed, fixtures: []) && !types.Contains(typeof(Topology))
+            && !types.Exists(type => IsFixture(type) && (isFixtureExclusive || type.IsAssignableTo(typeof(IFixtureWrapper))))
+            && !testBed.Services.GetServices<IKitServers>().Any(servers => types.Contains(servers.ServerType));
     }
 
     /// <summary>The failure points of a set-up are turned off and on between the tests.</summary>

@@ -12,7 +12,7 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
     public async Task<TestFixtures> StartAsync(Type testClass, IReadOnlyList<object?> arguments, SetUpScope? setUp)
     {
         await StartAssemblyFixturesAsync(testClass).ConfigureAwait(false);
-        var declared = await StartFixturesAsync(testClass, arguments).ConfigureAwait(false);
+        var declared = await StartFixturesAsync(testClass, arguments, setUp).ConfigureAwait(false);
         var applications = run.Observer.FindApplications(testClass, arguments);
         if (setUp is { IsPreparedForTests: false })
         {
@@ -32,15 +32,23 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
         .Select(type => run.Fixtures.FirstOrDefault(fixture => fixture.GetType() == type)?.StartForAssemblyAsync() ?? Task.CompletedTask));
 
     /// <summary>Starts the fixtures of the test class: those that the framework has created, and those that it does not know.</summary>
-    private async Task<IReadOnlyList<ITopologyFixture>> StartFixturesAsync(Type testClass, IReadOnlyList<object?> arguments)
+    private async Task<IReadOnlyList<ITopologyFixture>> StartFixturesAsync(
+        Type testClass, IReadOnlyList<object?> arguments, SetUpScope? setUp)
     {
         var fixtures = arguments.OfType<ITopologyFixture>().Union(await StartRunFixturesAsync(testClass).ConfigureAwait(false)).ToList();
         foreach (var type in TestClasses.GetUndeclaredFixtures(testClass).Where(type => !fixtures.Any(type.IsInstanceOfType)))
         {
-            fixtures.Add(await run.SharedFixtures.StartAsync(type).ConfigureAwait(false));
+            fixtures.Add(await StartUndeclaredAsync(type, testClass, setUp).ConfigureAwait(false));
         }
 
-        await AddDeclaredAsync(TestClasses.GetDeclaredFixtures(testClass)).ConfigureAwait(false);
+        var declaredTypes = TestClasses.GetDeclaredFixtures(testClass);
+        if (declaredTypes.FirstOrDefault(ReusedApplications.Includes) is { } reused)
+        {
+            throw new InvalidOperationException($"[ReuseApplication] has no effect on the {reused.Name} that the test framework creates "
+                + $"for {testClass.Name}. Remove IClassFixture or ICollectionFixture, and keep the parameter of the constructor.");
+        }
+
+        await AddDeclaredAsync(declaredTypes).ConfigureAwait(false);
         if (fixtures.Count == 0 && TestClasses.GetConstructorParameters(testClass).Count > 0)
         {
             // Declarations on the class take precedence, and a class that asks for nothing needs no topology.
@@ -52,6 +60,8 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
             fixtures.AddRange(await run.OwnFixtures.StartAsync(testClass.Assembly).ConfigureAwait(false));
         }
 
+        var claim = run.CreateClaim(testClass, fixtures, isBeforeTest: !run.SetUps.AreCreatedOnDemand);
+        fixtures.ForEach(fixture => fixture.Owners.Claim ??= claim);
         await Task.WhenAll(fixtures.Select(fixture => fixture.StartAsync())).ConfigureAwait(false);
         return fixtures;
 
@@ -61,7 +71,7 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
             {
                 // Frameworks do not show which instance belongs to a class that does not ask for it. When classes that run in parallel have
                 // declared the same type, they use one that lives as long as the assembly.
-                switch (run.Fixtures.Where(type.IsInstanceOfType).ToList())
+                switch (FindInstances(type, setUp))
                 {
                     case [var fixture]:
                         fixtures.Add(fixture);
@@ -72,6 +82,26 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
                 }
             }
         }
+    }
+
+    /// <summary>With pools, equal instances have different servers, so a class needs the one that was created in its scope.</summary>
+    private List<ITopologyFixture> FindInstances(Type type, SetUpScope? setUp)
+    {
+        var instances = run.Fixtures.Where(type.IsInstanceOfType).ToList();
+        return run.HasPools && instances.FindAll(fixture => fixture.Owners.Includes(setUp)) is [var own] ? [own] : instances;
+    }
+
+    private Task<ITopologyFixture> StartUndeclaredAsync(Type type, Type testClass, SetUpScope? setUp)
+    {
+        if (!ReusedApplications.Includes(type))
+        {
+            return run.SharedFixtures.StartAsync(type);
+        }
+
+        // Where the end of a class is not known, its fixture would never come back.
+        return setUp is null || run.SetUps.AreCreatedOnDemand
+            ? run.ReusedApplications.BorrowAsync(type, run, claim: null)
+            : run.ReusedApplications.BorrowAsync(type, setUp, run.CreateClaim(testClass, [], isBeforeTest: true));
     }
 
     /// <summary>Starts the fixtures of the run, and returns those that a class asks for in its constructor.</summary>

@@ -5,7 +5,7 @@ using Armadillo.Testing.Postgres;
 namespace Armadillo.Benchmarks;
 
 /// <summary>
-/// Time of <c>dotnet test</c> for five common shapes of a suite, against the same tests with Testcontainers and Respawn, and against the
+/// Time of <c>dotnet test</c> for six common shapes of a suite, against the same tests with Testcontainers and Respawn, and against the
 /// limit. Needs the engine of scripts/container-engine.sh, and the root of the repository as working directory.
 /// </summary>
 internal sealed class SuiteShapes(string limitServer)
@@ -15,9 +15,10 @@ internal sealed class SuiteShapes(string limitServer)
     private const string Project = "benchmarks/Suites/Tests";
     private const string NoBuild = "--no-build";
     private const string Rounds = "--rounds=";
+    private const string Waiting = "WaitingTests";
 
     private static readonly string[] _sides = ["Armadillo", "Testcontainers", "Limit"];
-    private static readonly string[] _shapes = ["FactoryPerTest", "ServerPerClass", "OneFactory", "SeededTables", "SharedData"];
+    private static readonly string[] _shapes = ["FactoryPerTest", "ServerPerClass", "OneFactory", "SeededTables", "SharedData", Waiting];
 
     public static Task RunAsync() => RunAsync([]);
 
@@ -91,8 +92,11 @@ internal sealed class SuiteShapes(string limitServer)
         }
     }
 
-    private Task<TimeSpan> TestAsync(string side, string shape) =>
-        RunDotnetAsync("test", $"{Project}/bin/{side}/Tests.dll", "--filter", shape);
+    private Task<TimeSpan> TestAsync(string side, string shape)
+    {
+        string[] settings = shape == Waiting ? ["-e", "ARMADILLO_TESTS__POOL_SIZE=8", "--", "xUnit.MaxParallelThreads=8"] : [];
+        return RunDotnetAsync(["test", $"{Project}/bin/{side}/Tests.dll", "--filter", shape, .. settings]);
+    }
 
     private async Task<TimeSpan> RunDotnetAsync(params string[] arguments)
     {

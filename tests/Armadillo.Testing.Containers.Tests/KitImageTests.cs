@@ -3,6 +3,7 @@ using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.MongoDb;
 using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Redis;
+using Armadillo.Testing.Tests;
 using Microsoft.Extensions.DependencyInjection;
 using MongoDB.Bson;
 using MongoDB.Driver;
@@ -60,6 +61,10 @@ public sealed class KitImageTests : ContainerTest
 
         Assert.Equal("value", await database.ExecuteAsync("GET", "key"));
     });
+
+    [Fact]
+    [Needs("container-engine")]
+    public Task Parallel_classes_get_a_container_each() => PooledClasses.CheckAsync<PooledRedis, RedisSpec>();
 
     [Fact]
     [Needs("container-engine")]
@@ -258,4 +263,12 @@ public sealed class KitImageTests : ContainerTest
     private sealed class ReplicatedCache() : SystemFixture(
         new RedisSpec { Name = "primary", Image = RedisImage, Arguments = ["--requirepass", "secret"] },
         new RedisSpec { Name = "replica", Image = RedisImage, ReplicaOf = "primary" });
+
+    private sealed class PooledRedis : RedisFixture
+    {
+        protected override RedisSpec Configure(RedisSpec spec) => spec with { Image = RedisImage };
+
+        protected override void ConfigureServices(IServiceCollection services) =>
+            PooledClasses.UsePool(services.Configure<ArmadilloOptions>(options => options.Containers.Pull = ImagePullPolicy.Never), 2);
+    }
 }

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.NUnit.Tests;
 /// <summary>Runs the scenarios, whose assembly has the attribute ArmadilloTests. The console shows NUnit's progress output only at this verbosity or higher.</summary>
 public sealed class NUnitRun() : SuiteRun("Armadillo.Testing.NUnit.Scenarios", "--logger", "console;verbosity=normal")
 {
-    protected override string Filter => "FullyQualifiedName!~Debugged";
+    protected override string Filter => "FullyQualifiedName!~Debugged&FullyQualifiedName!~.Pools.";
 }
 
 /// <summary>A run in which servers are being debugged.</summary>

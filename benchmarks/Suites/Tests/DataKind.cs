@@ -11,4 +11,7 @@ public enum DataKind
 
     /// <summary>Nothing, because they use unique data.</summary>
     Shared,
+
+    /// <summary>Two empty tables, without the application.</summary>
+    Orders,
 }

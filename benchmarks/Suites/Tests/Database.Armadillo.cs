@@ -38,3 +38,9 @@ public sealed class Database : IAsyncLifetime, IDisposable
 
     public void Dispose() => _postgres.Dispose();
 }
+
+/// <summary>The benchmark sets <c>Tests:PoolSize</c> for it.</summary>
+public sealed class OrderDatabase() : PostgresFixture(SqlMigration.FromSql(WaitingTests.Schema))
+{
+    public Func<Task> CleanAsync { get; } = static () => Task.CompletedTask;
+}

@@ -34,3 +34,27 @@ public sealed class Database : IAsyncLifetime
 
     public Task DisposeAsync() => Task.CompletedTask;
 }
+
+/// <summary>A database for each class, which the first run creates.</summary>
+public sealed class OrderDatabase : IAsyncLifetime
+{
+    private readonly Database _database = new(DataKind.Orders);
+
+    public string ConnectionString => _database.ConnectionString;
+
+    public async Task InitializeAsync()
+    {
+        await using var server = NpgsqlDataSource.Create(Environment.GetEnvironmentVariable("LIMIT_SERVER")!);
+        var name = new NpgsqlConnectionStringBuilder(ConnectionString).Database;
+        if (await server.CreateCommand($"SELECT 1 FROM pg_database WHERE datname = '{name}'").ExecuteScalarAsync() is null)
+        {
+            await server.CreateCommand($"CREATE DATABASE \"{name}\"").ExecuteNonQueryAsync();
+            await using var source = NpgsqlDataSource.Create(ConnectionString);
+            await source.CreateCommand(WaitingTests.Schema).ExecuteNonQueryAsync();
+        }
+    }
+
+    public Task CleanAsync() => _database.CleanAsync();
+
+    public Task DisposeAsync() => _database.DisposeAsync();
+}

@@ -43,3 +43,22 @@ public sealed class Database : IAsyncLifetime
 
     public Task DisposeAsync() => _postgres.DisposeAsync().AsTask();
 }
+
+/// <summary>A container for each class.</summary>
+public sealed class OrderDatabase : IAsyncLifetime
+{
+    private readonly Database _database = new(DataKind.Orders);
+
+    public string ConnectionString => _database.ConnectionString;
+
+    public async Task InitializeAsync()
+    {
+        await _database.InitializeAsync();
+        await using var source = NpgsqlDataSource.Create(ConnectionString);
+        await source.CreateCommand(WaitingTests.Schema).ExecuteNonQueryAsync();
+    }
+
+    public Task CleanAsync() => _database.CleanAsync();
+
+    public Task DisposeAsync() => _database.DisposeAsync();
+}

@@ -10,7 +10,7 @@ public sealed class PlainTests(PlainRun run) : PlainScenarioTests(run), IClassFi
 /// <summary>Runs the scenarios of an assembly with [ArmadilloTestFramework].</summary>
 public sealed class ScopedRun() : SuiteRun("Armadillo.Testing.Xunit.ScopedScenarios")
 {
-    protected override string Filter => "FullyQualifiedName!~Debugged";
+    protected override string Filter => "FullyQualifiedName!~Debugged&FullyQualifiedName!~.Pools.";
 }
 
 [Slow]

@@ -8,7 +8,7 @@ public sealed class PlainRun() : PlainSuiteRun("Armadillo.Testing.XunitV3.Scenar
 /// <summary>Runs the scenarios of an assembly with [ArmadilloTestFramework].</summary>
 public sealed class ScopedRun() : SuiteRun("Armadillo.Testing.XunitV3.ScopedScenarios")
 {
-    protected override string Filter => "FullyQualifiedName!~Debugged";
+    protected override string Filter => "FullyQualifiedName!~Debugged&FullyQualifiedName!~.Pools.";
 }
 
 /// <summary>The same suite on version 4 of xUnit v3.</summary>

@@ -10,11 +10,14 @@ public sealed class Notes(string connectionString)
 
     public string ConnectionString => connectionString;
 
-    /// <summary>Leaves one note for each start.</summary>
-    public async Task MigrateAsync()
+    /// <summary>Leaves one note for each start, or only for the first.</summary>
+    public async Task MigrateAsync(bool seedsOnce)
     {
-        await PostAsync("collection", new { name = "notes" });
-        await AddAsync("startup");
+        var creation = await PostAsync("collection", new { name = "notes" });
+        if (creation.IsSuccessStatusCode || !seedsOnce)
+        {
+            await AddAsync("startup");
+        }
     }
 
     public async Task AddAsync(string text) => (await PostAsync("document/notes", new { text })).EnsureSuccessStatusCode();

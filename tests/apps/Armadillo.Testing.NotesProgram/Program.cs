@@ -18,7 +18,7 @@ internal static class Program
         var notes = new Notes(builder.Configuration.GetConnectionString("Notes")!);
         if (builder.Configuration.GetValue("Migrates", defaultValue: true))
         {
-            await notes.MigrateAsync();
+            await notes.MigrateAsync(builder.Configuration.GetValue<bool>("SeedsOnce"));
         }
 
         builder.Logging.ClearProviders();

@@ -46,7 +46,7 @@ internal sealed class HangingRun : IDisposable
         Directory.Delete(Root, recursive: true);
     }
 
-    private static async Task WaitUntilAsync(Func<bool> condition, TimeSpan timeout, string what)
+    public static async Task WaitUntilAsync(Func<bool> condition, TimeSpan timeout, string what)
     {
         using var limit = new CancellationTokenSource(timeout);
         while (!condition())

@@ -85,6 +85,10 @@ internal static class ApplicationHosts
         // The event is raised inside Build, so the code that goes on to start the hosted services inherits this.
         ApplicationThreads.Enter(host);
 
+        // The first callback runs last, and so after those of the application.
+        built.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted
+            .UnsafeRegister(static _ => ApplicationThreads.NoteStarted(), state: null);
+
         // A request has an execution context of its own, which the work that it leaves behind inherits.
         built.Services.GetService<DiagnosticListener>()?.Subscribe(
             HookBoundary.Observe<KeyValuePair<string, object?>>(Purpose, requestEvent =>

@@ -50,8 +50,13 @@ internal static class ApplicationThreads
     public static bool IsWorking(ApplicationHost host) => _threads.Exists(thread => thread.Host == host && thread.IsRunnable());
 
     /// <summary>Returns whether a thread of the pool is waiting in the middle of the application's code.</summary>
-    public static bool HasBlockedPoolThread(ApplicationHost host) =>
-        _threads.Exists(thread => thread.Host == host && thread.IsOfPool && thread.IsAlive && !thread.IsRunnable());
+    /// <param name="host">The application.</param>
+    /// <param name="countsRun">Whether the thread counts that has started the host and waits since then, as <c>Run()</c> does.</param>
+    public static bool HasBlockedPoolThread(ApplicationHost host, bool countsRun) => _threads.Exists(thread =>
+        thread.Host == host && thread.IsOfPool && thread.IsAlive && !thread.IsRunnable() && (countsRun || !thread.IsWaitingAfterStart));
+
+    /// <summary>Notes that the calling thread has completed the start of its application, until it turns to other work.</summary>
+    public static void NoteStarted() => _thisThread?.HasStartedHost = true;
 
     /// <summary>Returns how long each thread of the applications has waited for a CPU, by its ID. Only Linux reports it.</summary>
     public static Dictionary<int, TimeSpan> ReadCpuWaits(IReadOnlyCollection<ApplicationHost> hosts)
@@ -75,6 +80,7 @@ internal static class ApplicationThreads
         try
         {
             _thisThread ??= AddThread();
+            _thisThread.HasStartedHost = false;
             _thisThread.Host = host;
         }
         catch (Exception e)
@@ -104,6 +110,11 @@ internal static class ApplicationThreads
         public int? SystemId { get; } = ReadSystemId();
 
         public bool IsOfPool { get; } = Thread.CurrentThread.IsThreadPoolThread;
+
+        public bool HasStartedHost { get; set; }
+
+        /// <summary>A wait for a socket, or for a lock of the runtime, is in native code and does not have this state.</summary>
+        public bool IsWaitingAfterStart => HasStartedHost && _thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin);
 
         public bool IsAlive => _thread.IsAlive;
 

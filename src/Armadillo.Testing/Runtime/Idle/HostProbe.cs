@@ -10,6 +10,9 @@ internal sealed class HostProbe(Func<IEnumerable<ApplicationHost>> findHosts, bo
     private HashSet<ApplicationHost> _workingBefore = [];
     private Dictionary<int, TimeSpan> _cpuWaits = [];
 
+    /// <summary>Whether a thread of the pool that waits in <c>Run()</c> counts as blocked.</summary>
+    public bool CountsRun { get; init; } = true;
+
     public override Task ReadAsync(ActivitySample sample, CancellationToken cancellationToken)
     {
         var working = new HashSet<ApplicationHost>();
@@ -17,7 +20,7 @@ internal sealed class HostProbe(Func<IEnumerable<ApplicationHost>> findHosts, bo
         foreach (var host in hosts)
         {
             sample.HasClients = true;
-            if (isStartup && ApplicationThreads.HasBlockedPoolThread(host))
+            if (isStartup && ApplicationThreads.HasBlockedPoolThread(host, CountsRun))
             {
                 sample.AddRecurring($"{host.Name} blocks a thread of the pool, as Run() does after an await", exclusion: null);
             }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Idle;
+using Armadillo.Testing.Ownership;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -41,6 +42,16 @@ internal sealed class TopologyActivity(Topology topology)
 
     /// <summary>Whether the first start was not over in time. The servers of such a system are not watched after restarts.</summary>
     public bool IsNeverIdle { get; private set; }
+
+    /// <summary>
+    /// Whether the wait for a start takes no longer than its rules need. Suites that rely on inference keep the longer waits of earlier
+    /// versions, during which their delayed seeds may happen to finish.
+    /// </summary>
+    public bool HasShortWaits
+    {
+        get => field || Options.Inference == InferenceMode.Off;
+        set;
+    }
 
     private IEnumerable<int> ClientPorts => topology.Instances.Select(instance => instance.Plan.Allocation)
         .SelectMany(server => topology.Plan.Spec.AllowLinkFaults ? server.ClientPorts : server.ClientPorts.Union(server.Ports))
@@ -123,6 +134,14 @@ internal sealed class TopologyActivity(Topology topology)
     public async Task<List<string>> WaitForStartupAsync(CancellationToken cancellationToken) =>
         DescribeUnfinishedStart(await WatchStartupAsync(cancellationToken).ConfigureAwait(false));
 
+    /// <summary>Waits for the work that a set-up has caused.</summary>
+    /// <returns>What the output of the test should say, and whether a capture that follows can do without its own wait.</returns>
+    public async Task<(List<string> Lines, bool IsIdle)> WaitForSetUpAsync(CancellationToken cancellationToken)
+    {
+        var result = await WatchStartupAsync(cancellationToken).ConfigureAwait(false);
+        return (DescribeUnfinishedStart(result), HasShortWaits && result is { Verdict: IdleVerdict.Idle, NewHeartbeats.Count: 0 });
+    }
+
     /// <summary>Waits before the baseline is captured, and learns the heartbeats that all later waits ignore.</summary>
     /// <returns>What the output of the test should say.</returns>
     public async Task<List<string>> WaitForBaselineAsync(CancellationToken cancellationToken)
@@ -197,7 +216,7 @@ internal sealed class TopologyActivity(Topology topology)
             }
         }
 
-        var hosts = new HostProbe(() => ApplicationHosts.Alive.Where(MayUse), rules.IsStartup);
+        var hosts = new HostProbe(() => ApplicationHosts.Alive.Where(MayUse), rules.IsStartup) { CountsRun = !HasShortWaits };
         sources.Add(new WatchedProbe("the test process", Instance: null, hosts));
         var request = new IdleRequest(sources, rules, deadline);
         return topology.Parts.Crashes.CancelOnCrashAsync(token => IdleWatch.WaitAsync(request, token), cancellationToken);

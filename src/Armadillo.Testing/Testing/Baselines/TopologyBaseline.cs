@@ -153,7 +153,7 @@ internal sealed class TopologyBaseline
         }
     }
 
-    /// <summary>Lets the next <see cref="CaptureAsync"/> capture all servers again.</summary>
+    /// <summary>Lets the next <see cref="CaptureAsync(CancellationToken)"/> capture all servers again.</summary>
     public void Discard()
     {
         _captured.Clear();
@@ -164,7 +164,10 @@ internal sealed class TopologyBaseline
 
     /// <summary>Captures the baselines that are missing or outdated. A server that the fixture has stopped has none.</summary>
     /// <returns>What the output of the test should say.</returns>
-    public async Task<List<string>> CaptureAsync(CancellationToken cancellationToken)
+    public Task<List<string>> CaptureAsync(CancellationToken cancellationToken) => CaptureAsync(isIdle: false, cancellationToken);
+
+    /// <summary>Does the same, without a wait if the caller has just seen the system idle.</summary>
+    public async Task<List<string>> CaptureAsync(bool isIdle, CancellationToken cancellationToken)
     {
         var running = Servers.Where(server => server.Instance.State == InstanceState.Running);
         if (KeepsData)
@@ -186,7 +189,7 @@ internal sealed class TopologyBaseline
             Delete(_beforeStartup?.Baselines ?? []);
             _beforeStartup = null;
             Startup.OnCapturing();
-            lines.AddRange(await Topology.Activity.WaitForBaselineAsync(cancellationToken).ConfigureAwait(false));
+            lines.AddRange(isIdle ? [] : await Topology.Activity.WaitForBaselineAsync(cancellationToken).ConfigureAwait(false));
             lines.AddRange(await CaptureServersAsync(missing, cancellationToken).ConfigureAwait(false));
         }
 

@@ -192,11 +192,6 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             return null;
         }
 
-        if (!hold.IsFirst)
-        {
-            await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
-        }
-
         if (identity.IsHandedOver)
         {
             // Other classes need not wait for an application, whose startup fills no cache.

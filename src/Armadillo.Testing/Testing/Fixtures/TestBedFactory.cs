@@ -104,7 +104,8 @@ internal static class TestBedFactory
                 OnStarted = FailurePointOwnership.ApplyToRequestPoints,
             };
             ApplyAssumptions(testBed, assemblyRun);
-            if (definition.Fixture is IFixtureWrapper { Wrapped: WrappedFixture wrapped, Owners.Claim: not null } && !options.SharesData)
+            if (definition.Fixture is IFixtureWrapper { Wrapped: WrappedFixture wrapped, Owners.Claim: not null } && !options.SharesData
+                && FindConfiguredSharing(services, fallback: TopologySharing.EqualSpecs) == TopologySharing.EqualSpecs)
             {
                 return (testBed, wrapped.Identify(definition.Fixture, testBed, registrations));
             }

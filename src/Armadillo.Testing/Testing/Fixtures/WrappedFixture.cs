@@ -128,8 +128,11 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         _kitServices = [.. services];
     }
 
-    private Task RunAsync(Action<CancellationToken> blockingWork, CancellationToken cancellationToken) =>
-        Topology.CancelOnCrashAsync(token => Task.Run(() => blockingWork(token), token).WaitAsync(token), cancellationToken);
+    private Task RunAsync(Action<CancellationToken> start, CancellationToken cancellationToken)
+    {
+        Topology.Activity.HasShortWaits = true;
+        return Topology.CancelOnCrashAsync(token => Task.Run(() => start(token), token).WaitAsync(token), cancellationToken);
+    }
 
     /// <summary>Starts the application on the data of an earlier start. If it fails or writes, the servers are replaced.</summary>
     private async Task<bool> TryRestartAsync(Action<Action> start, ServerHandover handover, CancellationToken cancellationToken)

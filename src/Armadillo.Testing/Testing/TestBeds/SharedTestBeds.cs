@@ -20,7 +20,7 @@ internal sealed class SharedTestBeds(TimeProvider time, Func<long> availableMemo
     private readonly ConcurrentDictionary<Type, string> _withoutHandover = [];
 
     /// <summary>Returns a usable topology of an equal fixture, or starts the candidate.</summary>
-    /// <param name="candidate">Started when no other topology will do. Otherwise the caller disposes its services.</param>
+    /// <param name="candidate">Started when no other topology will do, otherwise disposed.</param>
     /// <param name="identity">Decides which topologies fit the fixture.</param>
     /// <param name="claim">The class that the fixture serves; null unless the pool may grow for it.</param>
     /// <param name="cancellationToken">Cancels the wait, and the start when no other fixture waits for it.</param>
@@ -38,7 +38,19 @@ internal sealed class SharedTestBeds(TimeProvider time, Func<long> availableMemo
             IsExclusive = identity.IsHandedOver,
             MayBeHandedOver = MayHandOver(identity),
         };
-        var entry = await _pool.JoinAsync(request, joined => joined.Fixtures.Add(identity), cancellationToken).ConfigureAwait(false);
+        Entry? entry = null;
+        try
+        {
+            entry = await _pool.JoinAsync(request, joined => joined.Fixtures.Add(identity), cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (entry?.TestBed != candidate)
+            {
+                await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
+            }
+        }
+
         var hold = new Hold(entry, identity, claim);
         try
         {

@@ -31,7 +31,10 @@ internal sealed class AssemblyWideFixtures(AssemblyRun run)
         SetUpScope.Leave();
         using var entered = run.Enter();
         var fixture = GetInstance(key);
-        await fixture.StartForCallerAsync(CancellationToken.None).ConfigureAwait(false);
+
+        // With a running application, the first test captures the baseline anew. Only a set-up of the run could reset before that.
+        var needsBaseline = fixture is not IFixtureWrapper || run.SetUps.MayHaveRunSetUp;
+        await (needsBaseline ? fixture.StartForCallerAsync(CancellationToken.None) : fixture.StartAsync()).ConfigureAwait(false);
         return fixture;
     }))).Value;
 

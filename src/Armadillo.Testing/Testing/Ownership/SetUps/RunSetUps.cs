@@ -15,8 +15,16 @@ internal sealed class RunSetUps(AssemblyRun run)
     /// <summary>Whether the adapter leaves it to the run to create the scopes of classes.</summary>
     public bool AreCreatedOnDemand { get; set; }
 
+    /// <summary>Whether a set-up for all tests exists, or might without the adapter's knowledge.</summary>
+    public bool MayHaveRunSetUp
+    {
+        get => field || AreCreatedOnDemand;
+        private set;
+    }
+
     public SetUp Create(SetUpDescription description, SetUp? parent)
     {
+        MayHaveRunSetUp |= description.IsWholeRun;
         var setUp = new SetUp(description.Name, parent, run) { HasCode = description.HasCode };
         setUp.Observer = run.Observer.Observe(setUp, description);
         return setUp;

@@ -30,17 +30,17 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
             Suggest(creator, "a set-up has created their fixture", DeclarationAdvice.ForAssembly(lease.TestBed.FixtureName));
         }
 
+        foreach (var note in Data.TakeNotes())
+        {
+            lease.Report(note);
+        }
+
         if (!Data.IsInUse)
         {
             return Task.CompletedTask;
         }
 
         _startingPoint = Data.FindStartingPoint(lease.Topology, test.SetUp);
-        foreach (var note in Data.TakeNotes())
-        {
-            lease.Report(note);
-        }
-
         foreach (var work in _startingPoint.Inherited)
         {
             lease.Report(SetUpAdvice.Inherited(work));

@@ -121,7 +121,7 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
         }
 
         var before = watch.Baseline;
-        await WaitForApplicationsAsync(before).ConfigureAwait(false);
+        var isIdle = await WaitForApplicationsAsync(before).ConfigureAwait(false);
         var changes = await owner.Observer.FindChangesAsync(this, watch).ConfigureAwait(false);
         if (changes.Count == 0)
         {
@@ -143,7 +143,7 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
             after = data.Store.Add(before);
         }
 
-        await CaptureAsync(after).ConfigureAwait(false);
+        await CaptureAsync(after, isIdle).ConfigureAwait(false);
         data.Store.Activate(after);
         var save = new Save(before, after, application)
         {
@@ -186,17 +186,22 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
     public SharedWork? FindWorkFor(SetUp? reader) =>
         WorkForOthers.Where(work => work.Serves(reader)).MaxBy(work => Array.FindLastIndex(_saves, save => save.After == work.Baseline));
 
-    private async Task CaptureAsync(TopologyBaseline baseline) =>
-        data.AddNotes(await baseline.Topology.CancelOnCrashAsync(baseline.CaptureAsync, CancellationToken.None).ConfigureAwait(false));
+    private async Task CaptureAsync(TopologyBaseline baseline, bool isIdle = false) => data.AddNotes(await baseline.Topology
+        .CancelOnCrashAsync(token => baseline.CaptureAsync(isIdle, token), CancellationToken.None).ConfigureAwait(false));
 
     /// <summary>An application may still be working on the requests of the set-up.</summary>
-    private async Task WaitForApplicationsAsync(TopologyBaseline baseline)
+    /// <returns>Whether a capture need not wait again.</returns>
+    private async Task<bool> WaitForApplicationsAsync(TopologyBaseline baseline)
     {
         var activity = baseline.Topology.Activity;
-        if (ApplicationHosts.Alive.Any(activity.MayUse) || baseline.GetApplications().Count > 0)
+        if (!ApplicationHosts.Alive.Any(activity.MayUse) && baseline.GetApplications().Count == 0)
         {
-            data.AddNotes(await activity.WaitForStartupAsync(CancellationToken.None).ConfigureAwait(false));
+            return false;
         }
+
+        var (lines, isIdle) = await activity.WaitForSetUpAsync(CancellationToken.None).ConfigureAwait(false);
+        data.AddNotes(lines);
+        return isIdle;
     }
 
     /// <summary>One change of the servers.</summary>

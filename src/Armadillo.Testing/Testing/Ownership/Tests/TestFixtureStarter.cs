@@ -61,7 +61,7 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
         }
 
         var claim = run.CreateClaim(testClass, fixtures, isBeforeTest: !run.SetUps.AreCreatedOnDemand);
-        fixtures.ForEach(fixture => fixture.Owners.Claim ??= claim);
+        fixtures.FindAll(fixture => !fixture.IsRunning).ForEach(fixture => fixture.Owners.Claim ??= claim);
         await Task.WhenAll(fixtures.Select(fixture => fixture.StartAsync())).ConfigureAwait(false);
         return fixtures;
 

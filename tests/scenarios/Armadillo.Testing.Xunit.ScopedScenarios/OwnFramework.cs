@@ -10,6 +10,20 @@ public sealed class OwnFramework(IMessageSink messageSink) : XunitTestFramework(
     protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName)
     {
         DiagnosticMessageSink.OnMessage(new DiagnosticMessage("the user's own framework runs the tests"));
-        return base.CreateExecutor(assemblyName);
+        return Environment.GetEnvironmentVariable("SCENARIO_PARALLEL") is null
+            ? base.CreateExecutor(assemblyName)
+            : new ParallelExecutor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
+    }
+
+    /// <summary>The run settings cannot turn on what xunit.runner.json has turned off.</summary>
+    private sealed class ParallelExecutor(AssemblyName assemblyName, ISourceInformationProvider sources, IMessageSink diagnostics)
+        : XunitTestFrameworkExecutor(assemblyName, sources, diagnostics)
+    {
+        protected override void RunTestCases(
+            IEnumerable<IXunitTestCase> testCases, IMessageSink executionMessageSink, ITestFrameworkExecutionOptions executionOptions)
+        {
+            executionOptions.SetValue<bool?>("xunit.execution.DisableParallelization", false);
+            base.RunTestCases(testCases, executionMessageSink, executionOptions);
+        }
     }
 }

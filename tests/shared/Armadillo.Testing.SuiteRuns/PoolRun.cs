@@ -7,17 +7,12 @@ public sealed class PoolRun(string project) : SuiteRun(project)
     {
         ["ARMADILLO_TESTS__POOL_SIZE"] = "8",
         ["ARMADILLO_TESTS__RESERVED_MEMORY_PER_INSTANCE"] = "0",
+        ["SCENARIO_PARALLEL"] = "yes",
     };
 
     public override TestPlatform Platform => TestPlatform.VSTest with
     {
-        Settings =
-        [
-            .. TestPlatform.VSTest.Settings,
-            "xUnit.ParallelizeTestCollections=true",
-            "xUnit.MaxParallelThreads=2",
-            "NUnit.NumberOfTestWorkers=2",
-        ],
+        Settings = [.. TestPlatform.VSTest.Settings, "xUnit.MaxParallelThreads=2", "NUnit.NumberOfTestWorkers=2"],
     };
 
     protected override string Filter => "FullyQualifiedName~.Pools.";

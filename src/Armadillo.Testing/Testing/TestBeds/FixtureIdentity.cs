@@ -62,7 +62,7 @@ internal sealed class FixtureIdentity
         ? $"{part.Path} is {part.Text}, whose content cannot be compared"
         : null;
 
-    /// <summary>Returns the value of <see cref="Application"/>: the settings of a fixture, and the fields that its user has added.</summary>
+    /// <summary>Returns <see cref="Application"/>: the settings of a fixture, and the fields that its user has added.</summary>
     public static Fingerprint DescribeApplication(object fixture, IEnumerable<KeyValuePair<string, string>> settings)
     {
         var values = settings.OrderBy(entry => entry.Key, StringComparer.Ordinal)

@@ -58,7 +58,7 @@ internal sealed class Pool<TMember>(TimeProvider time, Func<long> availableMemor
         }
     }
 
-    /// <summary>Notes that a member is ready for tests. A pool grows only after that, so that later starts find the caches filled.</summary>
+    /// <summary>Notes that a member is ready for tests. A pool grows only after that, so later starts find the caches filled.</summary>
     public void NoteReady(TMember member)
     {
         lock (_lock)

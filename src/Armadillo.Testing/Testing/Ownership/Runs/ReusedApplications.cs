@@ -25,7 +25,7 @@ internal sealed class ReusedApplications(IServiceProvider services, TimeProvider
         if (!type.IsAssignableTo(typeof(IFixtureWrapper)))
         {
             throw new InvalidOperationException(
-                $"[ReuseApplication] has no effect on {type.Name}, which is no WebFixture. For a pool of servers, set {PoolGrowth.Setting}.");
+                $"[ReuseApplication] has no effect on {type.Name}, which is not a WebFixture. To pool servers, set {PoolGrowth.Setting}.");
         }
 
         var request = new PoolRequest<Member>(member => member.Type == type, _ => new Member(type, services), claim);

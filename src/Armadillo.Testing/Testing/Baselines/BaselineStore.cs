@@ -56,6 +56,7 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
     {
         _origin = Get(topology);
         _ofFixture = _origin.CreateSibling();
+        _ofFixture.ForgetStartup();
         _active = null;
     }
 

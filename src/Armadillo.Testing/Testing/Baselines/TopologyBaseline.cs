@@ -116,6 +116,9 @@ internal sealed class TopologyBaseline
         return policy;
     }
 
+    /// <summary>Undoes <see cref="UseFixtureStartup"/>, so that a capture needs no dump.</summary>
+    public void ForgetStartup() => Startup = new NoStartupPolicy();
+
     /// <summary>Returns the instances that the reset starts when a test has left them stopped, because they need the data first.</summary>
     public IReadOnlyList<Instance> GetApplications()
     {

@@ -114,21 +114,36 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
                 GiveUp(obstacle);
             }
 
-            if (!run.SharedTestBeds.MayHandOver(hold.Identity))
+            if (!run.SharedTestBeds.MayHandOver(hold.Identity) || !await TryCaptureAsync(cancellationToken).ConfigureAwait(false))
             {
                 return;
             }
-
-            Baseline.UseFixtureStartup();
-            var notes = await Topology.CancelOnCrashAsync(Baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
-            SetUpData.Of(TestBed).AddNotes(notes);
-            Baseline.MakeProvisional(hasOnlyFixtureData: true);
         }
 
         Baseline.MakeFinal();
         if (createsData || hold.Claim is not { IsBeforeTest: true })
         {
             Store.Branch(Topology);
+        }
+    }
+
+    private async Task<bool> TryCaptureAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            Baseline.UseFixtureStartup();
+            var notes = await Topology.CancelOnCrashAsync(Baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+            SetUpData.Of(TestBed).AddNotes(notes);
+            Baseline.MakeProvisional(hasOnlyFixtureData: true);
+            return true;
+        }
+        catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
+        {
+            // For example, the dump tool is not installed. The tests need none.
+            GiveUp($"its data cannot be compared: {e.GetFirstLine()}");
+            Baseline.ForgetStartup();
+            Baseline.Discard();
+            return false;
         }
     }
 

@@ -1,6 +1,7 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.NotesProgram;
 using Armadillo.Testing.Tests;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.AspNetCore.Tests;
@@ -11,18 +12,20 @@ public sealed class HandoverTests
     [InlineData(typeof(SeedsOnce), true)]
     [InlineData(typeof(SeedsAtEachStart), false)]
     [InlineData(typeof(WithTenant), false)]
+    [InlineData(typeof(WithRandomSetting), false)]
+    [InlineData(typeof(CountsStarts), false)]
     [InlineData(typeof(WithService), false)]
     [InlineData(typeof(WithoutSharing), false)]
     public async Task The_next_class_gets_a_new_application_and_the_data_of_a_first_start(Type fixture, bool takesOver)
     {
         await using var classes = new PooledClasses();
         var testClass = typeof(Tuple<>).MakeGenericType(fixture);
-        var first = (Notebook)(await classes.BeginAsync(testClass))[0];
+        var first = (SeedsAtEachStart)(await classes.BeginAsync(testClass))[0];
         var topology = first.Topology;
         await first.OnceAsync("plays", token => first.CreateClient().PostAsync("/notes/plays", null, token));
         await classes.EndAsync(first);
 
-        var second = (Notebook)(await classes.BeginAsync(testClass))[0];
+        var second = (SeedsAtEachStart)(await classes.BeginAsync(testClass))[0];
 
         Assert.Equal("seed startup", await second.ListAsync());
         Assert.Equal(takesOver, second.Topology == topology);
@@ -60,9 +63,15 @@ public sealed class HandoverTests
         Assert.NotSame(first.Topology, (await second).Topology);
     }
 
-    private sealed class SeedsAtEachStart : Notebook;
+    private class SeedsAtEachStart() : WebFixture<Notes>(Notebook.Database)
+    {
+        public Task<string> ListAsync() => CreateClient().GetStringAsync("/notes");
 
-    private class SeedsOnce : Notebook
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            CreateClient().PostAsync("/notes/seed", null, cancellationToken);
+    }
+
+    private class SeedsOnce : SeedsAtEachStart
     {
         public SeedsOnce() => Settings["SeedsOnce"] = "true";
     }
@@ -70,6 +79,18 @@ public sealed class HandoverTests
     private sealed class WithTenant : SeedsOnce
     {
         public Guid Tenant { get; } = Guid.NewGuid();
+    }
+
+    private sealed class WithRandomSetting : SeedsOnce
+    {
+        protected override void ConfigureWebHost(IWebHostBuilder builder) => builder.UseSetting("Key", $"{Guid.NewGuid()}");
+    }
+
+    private sealed class CountsStarts : SeedsOnce
+    {
+        private int _count;
+
+        protected override void ConfigureWebHost(IWebHostBuilder builder) => Assert.Equal(1, ++_count);
     }
 
     private sealed class WithService : SeedsOnce

@@ -6,6 +6,8 @@ using Armadillo.Testing.Fixtures;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Infrastructure;
 using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Armadillo.Testing.AspNetCore.Hosting;
@@ -86,7 +88,7 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
         launch.Host = _hosts.Add(new GuardedHostBuilder(builder, launch.Configuration!).Start(guarded =>
         {
             var host = OnCreateHost(guarded);
-            launch.OnStarted?.Invoke();
+            launch.OnStarted?.Invoke(host.Services.GetRequiredService<IConfiguration>());
             return host;
         }));
         return launch.Host;
@@ -113,11 +115,11 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
 
     private protected void ConfigureDefaultClient(HttpClient client) => base.ConfigureClient(client);
 
-    private protected void StartOwnApplication(Action onStarted) => _ownHost = Start(this, onStarted);
+    private protected void StartOwnApplication(Action<IConfiguration> onStarted) => _ownHost = Start(this, onStarted);
 
     private protected Task StopApplicationsAsync() => _hosts.StopAsync();
 
-    private static IHost Start(WebApplicationFactory<TProgram> factory, Action? onStarted = null)
+    private static IHost Start(WebApplicationFactory<TProgram> factory, Action<IConfiguration>? onStarted = null)
     {
         var outer = _launch;
         _launch = new Launch { OnStarted = onStarted };
@@ -172,7 +174,7 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
     private sealed class Launch
     {
         /// <summary>Can still fail the start, because the factory does not have the host yet.</summary>
-        public Action? OnStarted { get; init; }
+        public Action<IConfiguration>? OnStarted { get; init; }
 
         public bool HasBegun { get; set; }
 

@@ -52,6 +52,8 @@ internal sealed class DatabaseBaseline(
     /// <summary>Whether the write-ahead log shows every change of its rows.</summary>
     public bool IsLogged => _foreignStorage is null && _relations.TrueForAll(relation => relation.IsLogged);
 
+    public bool HasAdvancedSequences => _sequences.HasAdvanced;
+
     /// <summary>Those of the baseline: a sequence that a test has created or altered is undone with the schema.</summary>
     private IEnumerable<Relation> BlockSequences => _capturedRelations.Where(relation => relation.Kind == RelationKind.BlockSequence);
 

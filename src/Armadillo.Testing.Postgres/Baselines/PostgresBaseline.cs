@@ -52,6 +52,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     public override string AdviceOnLostObjects =>
         $"If it creates its tables late or at first use, set {nameof(PostgresSpec.KeepNewObjects)} = true in the {nameof(PostgresSpec)}.";
 
+    public override bool HasAdvancedSequences => _databases.Any(database => database.HasAdvancedSequences);
+
     public override IEnumerable<string> ReorderedTables => _databases.SelectMany(database => database.ReorderedTables);
 
     protected PostgresServer Server => server;

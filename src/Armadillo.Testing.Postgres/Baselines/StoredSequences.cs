@@ -9,6 +9,9 @@ internal sealed class StoredSequences
 {
     private readonly Dictionary<uint, Position> _positions = [];
 
+    /// <summary>Whether a block sequence was found ahead of its baseline.</summary>
+    public bool HasAdvanced { get; private set; }
+
     public async Task SaveAsync(NpgsqlConnection connection, IEnumerable<Relation> sequences, CancellationToken cancellationToken)
     {
         foreach (var sequence in sequences)
@@ -29,6 +32,7 @@ internal sealed class StoredSequences
             var current = await ReadAsync(connection, sequence, cancellationToken).ConfigureAwait(false);
             if (current.GetProgress(sequence) >= _positions[sequence.Id].GetProgress(sequence))
             {
+                HasAdvanced |= current != _positions[sequence.Id];
                 _positions[sequence.Id] = current;
             }
             else

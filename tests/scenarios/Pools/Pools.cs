@@ -33,6 +33,14 @@ public class OwnNotebook : WebFixture<Notes>
     protected override void ConfigureFixtureServices(IServiceCollection services) => ScenarioRoot.Use(services, GetType().Name);
 }
 
+/// <summary>Starts before the adapter asks for it.</summary>
+public sealed class EagerNotebook : OwnNotebook
+{
+#if !NUNIT
+    public EagerNotebook() => CreateClient();
+#endif
+}
+
 [ReuseApplication]
 public sealed class ReusedNotebook : OwnNotebook
 {
@@ -43,9 +51,9 @@ public sealed class ReusedNotebook : OwnNotebook
 #if NUNIT
 [Parallelizable]
 #endif
-public abstract class PooledClass(PooledServer server, OwnNotebook own, ReusedNotebook reused)
+public abstract class PooledClass(PooledServer server, OwnNotebook own, ReusedNotebook reused, EagerNotebook eager)
 #if !NUNIT
-    : IClassFixture<PooledServer>, IClassFixture<OwnNotebook>
+    : IClassFixture<PooledServer>, IClassFixture<OwnNotebook>, IClassFixture<EagerNotebook>
 #endif
 {
     private static readonly Meeting _written = new();
@@ -61,11 +69,11 @@ public abstract class PooledClass(PooledServer server, OwnNotebook own, ReusedNo
     {
         var isFirst = Interlocked.Increment(ref _count) == 1;
         var text = $"written-by-{GetType().Name}";
-        Notes[] stores = [server.Notes, own.Notes, reused.Notes];
+        Notes[] stores = [server.Notes, own.Notes, reused.Notes, eager.Notes];
         await Task.WhenAll(stores.Select(store => store.AddAsync(text)));
         await File.WriteAllLinesAsync(
             Path.Combine(Root, $"{GetType().Name}.used"),
-            [server.Topology.Workspace.Directory, own.Topology.Workspace.Directory, reused.Id.ToString()]);
+            [server.Topology.Workspace.Directory, own.Topology.Workspace.Directory, $"{reused.Id}", eager.Topology.Workspace.Directory]);
         await _written.JoinAsync();
         if (Environment.GetEnvironmentVariable("SCENARIO_KILL") is not null)
         {
@@ -118,14 +126,17 @@ public abstract class PooledClass(PooledServer server, OwnNotebook own, ReusedNo
 #if NUNIT
 [TopologyTests]
 #endif
-public sealed class Pooled1(PooledServer server, OwnNotebook own, ReusedNotebook reused) : PooledClass(server, own, reused);
+public sealed class Pooled1(PooledServer server, OwnNotebook own, ReusedNotebook reused, EagerNotebook eager)
+    : PooledClass(server, own, reused, eager);
 
 #if NUNIT
 [TopologyTests]
 #endif
-public sealed class Pooled2(PooledServer server, OwnNotebook own, ReusedNotebook reused) : PooledClass(server, own, reused);
+public sealed class Pooled2(PooledServer server, OwnNotebook own, ReusedNotebook reused, EagerNotebook eager)
+    : PooledClass(server, own, reused, eager);
 
 #if NUNIT
 [TopologyTests]
 #endif
-public sealed class Pooled3(PooledServer server, OwnNotebook own, ReusedNotebook reused) : PooledClass(server, own, reused);
+public sealed class Pooled3(PooledServer server, OwnNotebook own, ReusedNotebook reused, EagerNotebook eager)
+    : PooledClass(server, own, reused, eager);

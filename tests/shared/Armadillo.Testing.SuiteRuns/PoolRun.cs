@@ -58,6 +58,6 @@ public sealed class PoolRun(string project) : SuiteRun(project)
     private void CheckTwoOfEachFixture()
     {
         var used = Directory.GetFiles(Root, "*.used").SelectMany(file => File.ReadLines(file).Index()).Distinct().ToList();
-        Assert.True(used.CountBy(line => line.Index).Select(count => count.Value).SequenceEqual([2, 2, 2]), string.Concat(used) + Output);
+        Assert.True(used.CountBy(line => line.Index).Select(count => count.Value).ToList() is [2, 2, 2, 2], string.Concat(used) + Output);
     }
 }

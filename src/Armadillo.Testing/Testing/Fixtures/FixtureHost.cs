@@ -93,6 +93,8 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             Register();
             if (_state == FixtureState.Created)
             {
+                ClaimForCallingSetUp();
+
                 // On the thread pool, where no synchronization context of a test framework can block the start.
                 _state = FixtureState.Starting;
                 _start = Task.Run(() => RunStartAsync(needsOwnServers));
@@ -128,6 +130,16 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         // The callers of the start have got its exception.
         await _start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ReleaseAsync(mayHandOver: true).ConfigureAwait(false);
+    }
+
+    /// <summary>A class fixture with an application may start before the adapter asks for it, to create a client.</summary>
+    private void ClaimForCallingSetUp()
+    {
+        var fixture = definition.Fixture;
+        if (fixture is IFixtureWrapper && SetUpScope.Current is { IsWholeRun: false } scope && scope.Declares(fixture.GetType()))
+        {
+            fixture.Owners.Claim ??= scope.Run.CreateClaim(scope.Type, fixtures: [], isBeforeTest: false);
+        }
     }
 
     private async Task RunStartAsync(bool needsOwnServers)

@@ -7,6 +7,7 @@ using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;
@@ -87,7 +88,24 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
     }
 
     /// <summary>Lets all later fixtures of this type start servers of their own.</summary>
-    public void GiveUp(string reason) => run.SharedTestBeds.EndHandovers(hold.Identity, Topology.HideSecrets(reason));
+    public void GiveUp(string reason)
+    {
+        run.SharedTestBeds.EndHandovers(hold.Identity, Topology.HideSecrets(reason));
+        if (IsTakenOver)
+        {
+            run.SharedTestBeds.WarnIfNotHandedOver(hold.Identity);
+        }
+    }
+
+    public void SaveConfiguration(IConfiguration configuration) => hold.Entry.Configuration = ListSettings(configuration);
+
+    /// <summary>Returns a key whose value differs from that at the first start, which may have stored it; null for none.</summary>
+    public string? FindChangedSetting(IConfiguration configuration)
+    {
+        var settings = ListSettings(configuration);
+        settings.SymmetricExceptWith(hold.Entry.Configuration);
+        return settings.Select(setting => setting.Key).FirstOrDefault();
+    }
 
     /// <summary>Returns whether the application that has just started again has left the data as it was.</summary>
     public async Task<bool> IsUnchangedAsync(CancellationToken cancellationToken)
@@ -126,6 +144,9 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
             Store.Branch(Topology);
         }
     }
+
+    private static HashSet<(string Key, string? Value)> ListSettings(IConfiguration configuration) =>
+        [.. configuration.AsEnumerable().Select(setting => (setting.Key, setting.Value))];
 
     private async Task<bool> TryCaptureAsync(CancellationToken cancellationToken)
     {
@@ -195,6 +216,11 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
             TestBed.Preparations.Reset();
             TestBed.RememberedTopology = null;
             TestBed.TestCount = 0;
+            if (Baseline.Servers.Any(server => server.HasAdvancedSequences))
+            {
+                GiveUp("its HiLo sequences have advanced, and no reset sets them back");
+                return false;
+            }
         }
 
         Baseline.MakeProvisional(hasOnlyFixtureData: true);

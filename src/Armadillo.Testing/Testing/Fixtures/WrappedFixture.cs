@@ -4,9 +4,11 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Configuration;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Identity;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;
@@ -28,6 +30,7 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
     /// <summary>The registrations before those of the user.</summary>
     private List<ServiceDescriptor> _kitServices = [];
     private bool _hasOwnServices;
+    private Func<Fingerprint>? _describeFields;
 
     /// <summary>The configuration that the wrapper gives to its application.</summary>
     protected abstract IEnumerable<KeyValuePair<string, string>> Settings { get; }
@@ -75,6 +78,7 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
     internal FixtureIdentity Identify(object outer, TestBed candidate, ServiceRegistrations registrations)
     {
         _hasOwnServices = !registrations.All.Except(_kitServices).All(FixtureIdentity.ConfiguresLibraryOptions);
+        _describeFields = () => FixtureIdentity.DescribeApplication(outer, settings: []);
         return new FixtureIdentity(outer, candidate, registrations, createsData: false, isReset: static () => true)
         {
             IsHandedOver = true,
@@ -84,12 +88,12 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
 
     /// <summary>Starts an application that keeps the addresses of the servers. Call this in <c>OnStartedAsync</c>.</summary>
     /// <param name="start">
-    /// Blocks until the application has started, and then calls its argument. If either throws, it stops the application, and can be
-    /// called again.
+    /// Blocks until the application has started, and then calls its argument with its configuration. If either throws, it stops the
+    /// application, and can be called again.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait, as the crash of a server does.</param>
     /// <exception cref="InvalidOperationException">The application failed. The message has the advice of the kits.</exception>
-    protected async Task StartApplicationAsync(Action<Action> start, CancellationToken cancellationToken)
+    protected async Task StartApplicationAsync(Action<Action<IConfiguration>> start, CancellationToken cancellationToken)
     {
         var testBed = Access.GetTestBed();
         var name = testBed.FixtureName;
@@ -99,7 +103,7 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         {
             if (handover is not { IsTakenOver: true } || !await TryRestartAsync(start, handover, cancellationToken).ConfigureAwait(false))
             {
-                await RunAsync(_ => start(static () => { }), cancellationToken).ConfigureAwait(false);
+                await StartOnFreshServersAsync(start, handover, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
@@ -134,12 +138,26 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         return Topology.CancelOnCrashAsync(token => Task.Run(() => start(token), token).WaitAsync(token), cancellationToken);
     }
 
+    private async Task StartOnFreshServersAsync(
+        Action<Action<IConfiguration>> start, ServerHandover? handover, CancellationToken cancellationToken)
+    {
+        var fieldsBefore = _describeFields?.Invoke();
+        await RunAsync(_ => start(configuration => handover?.SaveConfiguration(configuration)), cancellationToken).ConfigureAwait(false);
+        if (fieldsBefore is { FirstOpaquePart: null } && !fieldsBefore.Matches(_describeFields!()))
+        {
+            // A start on existing data might leave other values there, and a repeated start would leave them twice.
+            handover?.GiveUp("the start of its application changes its fields");
+        }
+    }
+
     /// <summary>Starts the application on the data of an earlier start. If it fails or writes, the servers are replaced.</summary>
-    private async Task<bool> TryRestartAsync(Action<Action> start, ServerHandover handover, CancellationToken cancellationToken)
+    private async Task<bool> TryRestartAsync(
+        Action<Action<IConfiguration>> start, ServerHandover handover, CancellationToken cancellationToken)
     {
         try
         {
-            await RunAsync(token => start(() => ThrowIfChanged(token)), cancellationToken).ConfigureAwait(false);
+            await RunAsync(token => start(configuration => ThrowIfChanged(configuration, token)), cancellationToken).ConfigureAwait(false);
+            Access.GetTestBed().HasDataOfEarlierApplication = true;
             return true;
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
@@ -150,8 +168,13 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         await Access.GetTestBed().StartAgainAsync(cancellationToken).ConfigureAwait(false);
         return false;
 
-        void ThrowIfChanged(CancellationToken token)
+        void ThrowIfChanged(IConfiguration configuration, CancellationToken token)
         {
+            if (handover.FindChangedSetting(configuration) is { } key)
+            {
+                throw new InvalidOperationException($"Its setting {key} has changed.");
+            }
+
             // This thread may have built the application, and its wait is not the application's work.
             ApplicationThreads.Leave();
             if (!handover.IsUnchangedAsync(token).GetAwaiter().GetResult())

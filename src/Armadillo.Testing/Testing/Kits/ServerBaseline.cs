@@ -55,6 +55,9 @@ public abstract class ServerBaseline
     /// </summary>
     public virtual bool IsOutdated => false;
 
+    /// <summary>Whether a reset has left sequences ahead of the baseline, because clients keep blocks of them. Default: no.</summary>
+    public virtual bool HasAdvancedSequences => false;
+
     /// <summary>What a user can do when the slow path has removed objects that an application in the test process had created.</summary>
     public virtual string AdviceOnLostObjects =>
         "If it creates them late, wait for that where the application is started, so that they are part of the baseline.";

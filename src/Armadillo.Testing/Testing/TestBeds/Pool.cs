@@ -160,7 +160,13 @@ internal sealed class Pool<TMember>(TimeProvider time, Func<long> availableMemor
 
         if (request.IsExclusive)
         {
-            return HaveStalled(wait, members) ? Add(request, members) : null;
+            if (!HaveStalled(wait, members))
+            {
+                return null;
+            }
+
+            warn($"[{model.TestBed.FixtureName}] its pool exceeds its limit, because the classes in it have run no test for 10 s");
+            return Add(request, members);
         }
 
         members.FindAll(member => member.Cost is not null).ForEach(member => member.TestBed.CauseOfTurns = limit);

@@ -28,11 +28,7 @@ internal sealed class SharedTestBeds(TimeProvider time, Func<long> availableMemo
     public async Task<Hold?> TryTakeAsync(
         TestBed candidate, FixtureIdentity identity, PoolClaim? claim, CancellationToken cancellationToken)
     {
-        if (_withoutHandover.TryGetValue(identity.FixtureType, out var reason))
-        {
-            _warn($"[{identity.FixtureType.Name}] each class starts its own servers, because {reason}");
-        }
-
+        WarnIfNotHandedOver(identity);
         var request = new PoolRequest<Entry>(Fits, isCopy => new Entry(candidate, identity, isCopy && claim is not null), claim)
         {
             IsExclusive = identity.IsHandedOver,
@@ -81,6 +77,14 @@ internal sealed class SharedTestBeds(TimeProvider time, Func<long> availableMemo
 
     /// <summary>Spares the later fixtures of a type an attempt that would fail again.</summary>
     public void EndHandovers(FixtureIdentity identity, string reason) => _withoutHandover.TryAdd(identity.FixtureType, reason);
+
+    public void WarnIfNotHandedOver(FixtureIdentity identity)
+    {
+        if (_withoutHandover.TryGetValue(identity.FixtureType, out var reason))
+        {
+            _warn($"[{identity.FixtureType.Name}] each class starts its own servers, because {reason}");
+        }
+    }
 
     /// <summary>Returns a topology. An unusable one stops when its last holder has returned it.</summary>
     public async Task ReturnAsync(Hold hold)
@@ -175,6 +179,9 @@ internal sealed class SharedTestBeds(TimeProvider time, Func<long> availableMemo
         public override TestBed TestBed { get; }
 
         public FixtureIdentity Starter { get; }
+
+        /// <summary>The settings with which the application of the starter has run.</summary>
+        public IReadOnlyCollection<(string Key, string? Value)> Configuration { get; set; } = [];
 
         /// <summary>All that have used it, because their data stays.</summary>
         public List<FixtureIdentity> Fixtures { get; } = [];

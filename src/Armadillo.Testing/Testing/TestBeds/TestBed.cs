@@ -49,6 +49,9 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Whether a pool has started it beside an equal one. Only the first leaves servers for the next run.</summary>
     public bool IsCopy { get; set; }
 
+    /// <summary>Whether the running application has started on what the start of another one had written.</summary>
+    public bool HasDataOfEarlierApplication { get; set; }
+
     /// <summary>Whether a second fixture has joined the one that has started it.</summary>
     public bool HasSeveralFixtures { get; set; }
 
@@ -221,6 +224,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Replaces the topology in the middle of the preparation of its only fixture, which then goes on.</summary>
     public async Task StartAgainAsync(CancellationToken cancellationToken)
     {
+        HasDataOfEarlierApplication = false;
         RecordIfUnclean(await StopAsync().ConfigureAwait(false));
         await StartAsync(cancellationToken).ConfigureAwait(false);
     }

@@ -83,6 +83,12 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
             {
                 lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {cause}");
             }
+
+            if (lease.TestBed.HasDataOfEarlierApplication)
+            {
+                lease.Run.WriteOutput($"[{lease.Topology.Name}] note: the application started on the data of an earlier start, as after a "
+                    + "restart. With Tests:Sharing=Fixture, it starts on empty servers.");
+            }
         }
 
         return Task.CompletedTask;

@@ -12,7 +12,7 @@ public sealed class SetUpTree(AssemblyRun run)
     private readonly Dictionary<string, Node> _nodes = [];
 
     /// <summary>Whether any scope has a set-up or a teardown, or a pool must know when its classes begin and end.</summary>
-    public bool HasCode => run.HasPools || _nodes.Values.Any(node => node.Description.HasCode || ReusesApplication(node.Description));
+    public bool HasCode => run.HasPools || _nodes.Values.Any(node => node.Description.HasCode || HasPooledApplication(node.Description));
 
     /// <summary>Whether the tests of one class may run in parallel, and so wait for a worker. Default: false.</summary>
     public bool RunsMethodsInParallel { get; init; }
@@ -74,8 +74,9 @@ public sealed class SetUpTree(AssemblyRun run)
         }
     }
 
-    private static bool ReusesApplication(SetUpDescription description) =>
-        TestClasses.GetConstructorParameters(description.Type).Any(parameter => ReusedApplications.Includes(parameter.ParameterType));
+    private static bool HasPooledApplication(SetUpDescription description) =>
+        description.FixtureTypes.Any(type => type.IsAssignableTo(typeof(IFixtureWrapper)))
+        || TestClasses.GetConstructorParameters(description.Type).Any(parameter => ReusedApplications.Includes(parameter.ParameterType));
 
     private Node? FindNode(string? id) => id is null ? null : _nodes.GetValueOrDefault(id);
 

@@ -2,6 +2,7 @@ using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.RequestFailures;
 using Hangfire;
+using Hangfire.Logging;
 using Hangfire.PostgreSql;
 using Hangfire.PostgreSql.Factories;
 using Npgsql;
@@ -13,11 +14,14 @@ public sealed class PolledPostgres() : PostgresFixture(SqlMigration.FromSql("CRE
 
 /// <summary>Hangfire's workers commit a transaction at each poll.</summary>
 [Slow]
+[Collection(nameof(Hangfire))]
 public sealed class PollingWorkerTests(TestDatabase database) : IClassFixture<PolledPostgres>
 {
     [Fact]
     public async Task The_chosen_commit_is_hit_in_each_of_a_hundred_tries_by_its_table_and_by_its_action()
     {
+        // The provider is static, and may belong to the disposed host of another class in this collection.
+        LogProvider.SetCurrentLogProvider(null);
         var options = new PostgreSqlStorageOptions { QueuePollInterval = TimeSpan.FromMilliseconds(200) };
         var storage = new PostgreSqlStorage(new NpgsqlConnectionFactory(database.ConnectionString, options), options);
         using var jobs = new BackgroundJobServer(new BackgroundJobServerOptions { WorkerCount = 10 }, storage);

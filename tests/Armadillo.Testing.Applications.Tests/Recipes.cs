@@ -108,6 +108,7 @@ public sealed class MartenHostTests(MartenHost shop)
 public sealed class MartenProcessTests(MartenProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<MartenProcess>;
 
+[Collection(nameof(Hangfire))]
 public sealed class HangfireHostTests(HangfireHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<HangfireHost>;
 

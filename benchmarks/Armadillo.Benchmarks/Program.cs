@@ -50,6 +50,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["seeded-reset"] = ("the reset of the SQL kits after three changed rows of 100, 100,000 and 1,000,000", SeededReset.RunAsync),
     ["reset"] = ("the reset of PostgreSQL and MariaDB after a test that wrote two rows, against Respawn", Reset.RunAsync),
     ["mongo-reset"] = ("the reset of MongoDB after one changed document, and a wait for an idle system", MongoReset.RunAsync),
+    ["failing-run"] = ("300 failing tests on 50,000 seeded rows, with and without their changed rows", FailingRun.RunAsync),
     ["seeded-kits"] = ("the reset of Redis, MongoDB, ArangoDB and RabbitMQ with a large and a small seed", SeededKits.RunAsync),
     ["agency-notice"] = ("a write in the agency until a watcher sees it, compared with a poll every 0.5 s", AgencyWatchLatency.RunAsync),
     ["container-start"] = ("redis in a container beside Testcontainers, the engine's own calls and a process", ContainerStart.RunAsync),

@@ -225,31 +225,6 @@ public sealed class BaselineApplicationTests
     }
 
     [Fact]
-    public async Task A_seed_that_fails_on_its_own_rows_gets_a_hint_and_other_failures_do_not()
-    {
-        const string KeyedSeed = "CREATE TABLE IF NOT EXISTS roles (name text PRIMARY KEY); INSERT INTO roles VALUES ('admin')";
-        await using var tests = new TestSeries<ShopDatabase>(
-            () => new(new PostgresSpec()) { BaselineApplication = db => CreateHost(db.ConnectionString, KeyedSeed) });
-
-        var ofSeed = await tests.RunFailingAsync(() => tests.Fixture.RunApplicationAsync(KeyedSeed));
-        var ofTest = await tests.RunFailingAsync(() => tests.Fixture.RunAsync(KeyedSeed));
-
-        Assert.Contains("possible cause: the baseline has the rows that the BaselineApplication seeded", ofSeed, StringComparison.Ordinal);
-        Assert.DoesNotContain("possible cause", ofTest, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_failed_test_with_an_isolated_database_is_told_that_the_application_has_not_prepared_it()
-    {
-        await using var tests = new TestSeries<PostgresFixture>(
-            () => new() { BaselineApplication = db => CreateHost(db.ConnectionString, Orders) });
-
-        var (output, _) = await tests.TryRunFailingAsync(() => throw new InvalidOperationException("no table"), typeof(Isolated));
-
-        Assert.Contains("the BaselineApplication prepares only the fixture's own database", output, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_failed_startup_fails_the_fixture_with_the_cause_and_the_remedy()
     {
         await using var fixture = new PostgresFixture
@@ -370,8 +345,6 @@ public sealed class BaselineApplicationTests
             return fixture is MariaDbFixture mariaDb ? mariaDb.ConnectionString : ((PostgresFixture)fixture).ConnectionString;
         }
     }
-
-    private sealed record Isolated(TestDatabase Database);
 
     private sealed class Servers(params IReadOnlyList<ITopologySpec> specs) : SystemFixture(specs);
 }

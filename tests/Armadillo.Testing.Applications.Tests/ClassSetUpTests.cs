@@ -139,8 +139,9 @@ public sealed class ClassSetUpTests
         await second.SetUpAsync(() => OneTimeSeed.RunAsync(() => Insert(tests, "milk")));
         var output = await second.RunAsync(() => Expect(tests, "milk,tea"));
 
-        Assert.Contains("possible cause: the set-up of First wrote to the servers, and only its own", failed, StringComparison.Ordinal);
+        Assert.DoesNotContain("First", failed, StringComparison.Ordinal);
         Assert.Contains("starts with what the set-up of First wrote", output, StringComparison.Ordinal);
+        Assert.Equal("", await second.RunAsync(() => Expect(tests, "milk,tea")));
     }
 
     [Theory]
@@ -318,16 +319,18 @@ public sealed class ClassSetUpTests
     }
 
     [Fact]
-    public async Task A_set_up_that_cannot_hold_other_tests_back_is_not_seen_by_them_and_its_failed_tests_say_why()
+    public async Task A_set_up_that_cannot_hold_other_tests_back_is_not_seen_by_them_and_a_failed_run_says_why()
     {
-        await using var tests = new TestSeries<ShopDatabase>(() => CreateShop());
+        var warnings = new RunWarnings();
+        await using var tests = new TestSeries<ShopDatabase>(() => CreateShop(), warnings.CreateRun());
         var first = new ClassSeries<ShopDatabase>(tests, "First") { Access = SetUpAccess.None };
 
         await first.BeginSetUpAsync(() => Insert(tests, "milk"));
         await tests.RunAsync(() => Expect(tests, "tea"));
-        var output = await first.RunFailingAsync(() => Expect(tests, "milk,tea"));
+        await first.RunFailingAsync(() => Expect(tests, "milk,tea"));
+        await first.RunFailingAsync(() => Expect(tests, "milk,tea"));
 
-        Assert.Contains("possible cause: other tests used the servers while First was set up", output, StringComparison.Ordinal);
+        Assert.Contains("other tests used the servers while First was set up", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
         var failed = await second.RunFailingAsync(() => ExpectAsync("tea"));
 
         Assert.Contains("the set-up of First wrote, because Login._token lets that work run only once", output, StringComparison.Ordinal);
-        Assert.Contains("set Tests:ClassSetUps=PerClass", failed, StringComparison.Ordinal);
+        Assert.DoesNotContain("ClassSetUps", failed, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_PerClass_a_flag_shares_nothing_and_the_failures_name_the_setting()
+    public async Task With_PerClass_a_flag_shares_nothing_and_the_failures_name_the_declaration()
     {
         var warnings = new RunWarnings();
         await using var tests = CreateSeries(ClassSetUpMode.PerClass, warnings.CreateRun());
@@ -181,8 +181,8 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
         await withoutTests.EndAsync();
         var output = await second.RunFailingAsync(async () => Assert.Equal("milk,tea", await tests.Fixture.RunAsync(Products)));
 
-        Assert.Contains("set Tests:ClassSetUps=Shared", output, StringComparison.Ordinal);
-        Assert.Contains("set Tests:ClassSetUps=Shared", Assert.Single(warnings), StringComparison.Ordinal);
+        Assert.Contains("fixture.OnceAsync(", output, StringComparison.Ordinal);
+        Assert.Contains("fixture.OnceAsync(", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     [Fact]

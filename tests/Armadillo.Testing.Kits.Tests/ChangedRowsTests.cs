@@ -52,6 +52,21 @@ public sealed class ChangedRowsTests
     }
 
     [Fact]
+    [Needs("redis-server")]
+    public async Task Redis_reads_only_the_written_keys_of_a_large_seed_and_still_resets_them()
+    {
+        await using var series = new TestSeries<RedisFixture>(() => new RedisFixture());
+        await series.Fixture.StartAsync();
+        var server = series.Fixture.GetServer<RedisServer>();
+        await server.ExecuteAsync("EVAL", "for n = 1, 1000 do redis.call('SADD', 'town:' .. n, n) end redis.call('SET', 'stock', 9)", "0");
+
+        AssertShows(await FailAsync(series, () => server.ExecuteAsync("DECR", "stock")), "1 row of redis", "value: 9 -> 8");
+        AssertShows(await FailAsync(series, () => server.ExecuteAsync("DECR", "stock")), "1 row of redis", "value: 9 -> 8");
+
+        Assert.DoesNotContain("smembers", await server.ExecuteAsync("INFO", "commandstats"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task ArangoDB_shows_its_documents_but_not_the_keys_that_a_new_database_generates()
     {
         const string Change = "FOR d IN books FILTER d.title == 'Emma' UPDATE d WITH { stock: 0 } IN books";

@@ -76,11 +76,13 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         // No connection is open, but a client that connects for each poll may come at any time.
         await tests.Fixture.Application.CloseAsync();
         Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync(MassInsert)));
-        Assert.Matches("order of the rows in app.keyless on db has changed.*Tests:RestoreRowOrder", await FailAsync());
+        Assert.DoesNotContain("RestoreRowOrder", await FailAsync(), StringComparison.Ordinal);
 
         Assert.Contains("slow reset", await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE codes")), StringComparison.Ordinal);
         Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync("DELETE FROM items WHERE id = 7")));
-        Assert.DoesNotContain("RestoreRowOrder", await FailAsync(), StringComparison.Ordinal);
+        await FailAsync();
+        var notes = tests.Fixture.Topology.Events.Events.Select(e => e.Describe());
+        Assert.Single(notes, note => note.Contains("order of the rows in app.keyless on db has changed", StringComparison.Ordinal));
 
         Task<string> FailAsync() => tests.RunFailingAsync(static () => throw new InvalidOperationException("on purpose"));
     }

@@ -12,16 +12,17 @@ public sealed class DocumentOrderTests
     [Theory]
     [InlineData(false, "3 2 1")]
     [InlineData(true, "3 1 2")]
-    public async Task The_setting_restores_the_order_and_without_it_a_failed_test_names_the_collection(bool isSet, string order)
+    public async Task The_setting_restores_the_order_and_without_it_a_failed_run_names_the_collection(bool isSet, string order)
     {
         await using var tests = new TestSeries<Seeded>(() => new Seeded(isSet));
         Assert.Equal("", await tests.RunAsync(() => tests.Fixture.Products.DeleteOneAsync("{ _id: 1 }")));
 
-        var output = await tests.RunFailingAsync(static () => throw new InvalidOperationException("on purpose"));
+        await tests.RunFailingAsync(static () => throw new InvalidOperationException("on purpose"));
 
         var products = await tests.Fixture.Products.Find("{}").ToListAsync();
         Assert.Equal(order, string.Join(' ', products.Select(product => product["_id"])));
-        Assert.Equal(!isSet, output.Contains("order of the rows in test.products on", StringComparison.Ordinal));
+        var notes = tests.Fixture.Topology.Events.Events.Select(e => e.Describe());
+        Assert.Equal(!isSet, notes.Any(line => line.Contains("order of the rows in test.products on", StringComparison.Ordinal)));
     }
 
     private sealed class Seeded(bool restoresRowOrder) : MongoDbFixture

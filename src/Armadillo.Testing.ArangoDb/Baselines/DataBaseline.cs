@@ -98,6 +98,19 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         return base.RestoreAsync(cancellationToken);
     }
 
+    public override async Task<IReadOnlyCollection<string>?> FindWrittenTablesAsync(CancellationToken cancellationToken)
+    {
+        var databases = await DatabaseClient.ListAsync(server, cancellationToken).ConfigureAwait(false);
+        if (!databases.Select(database => database.Name).ToHashSet().SetEquals(_databases.Keys))
+        {
+            return null;
+        }
+
+        var names = await Task.WhenAll(_databases.Values.Select(stored => stored.FindWrittenAsync(cancellationToken)))
+            .ConfigureAwait(false);
+        return [.. names.SelectMany(some => some)];
+    }
+
     public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
         new DataDump(server, arango.Exclusions).ReadAsync(cancellationToken);
 

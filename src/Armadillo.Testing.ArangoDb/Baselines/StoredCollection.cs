@@ -40,6 +40,10 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         await _documents.CaptureAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="StoredDocuments.IsLargeAndUntouchedAsync"/>
+    public Task<bool> IsLargeAndUntouchedAsync(CancellationToken cancellationToken) =>
+        _documents.IsLargeAndUntouchedAsync(cancellationToken);
+
     /// <summary>Creates the collection again, without indexes and documents.</summary>
     public Task CreateAsync(ResetPass pass, CancellationToken cancellationToken)
     {

@@ -68,6 +68,22 @@ internal sealed class StoredDatabase(DatabaseClient database)
         await _analyzers.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Returns the collections whose documents may differ from the baseline.</summary>
+    public async Task<HashSet<string>> FindWrittenAsync(CancellationToken cancellationToken)
+    {
+        var names = (await database.ListCollectionsAsync(cancellationToken).ConfigureAwait(false)).ToHashSet();
+        foreach (var collection in _collections)
+        {
+            var wasDropped = names.Add(collection.Name);
+            if (!wasDropped && await collection.IsLargeAndUntouchedAsync(cancellationToken).ConfigureAwait(false))
+            {
+                names.Remove(collection.Name);
+            }
+        }
+
+        return names;
+    }
+
     /// <summary>Returns what only the slow path can restore.</summary>
     private async Task<JsonObject> ReadIdentityAsync(List<string> collections, CancellationToken cancellationToken)
     {

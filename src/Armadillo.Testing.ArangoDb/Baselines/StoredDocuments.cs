@@ -40,6 +40,10 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
         }
     }
 
+    /// <summary>Returns whether the reset will skip the collection. A small one is as quick to read as to check.</summary>
+    public async Task<bool> IsLargeAndUntouchedAsync(CancellationToken cancellationToken) =>
+        _documents.Count >= LargeCount && _stamp == await database.GetStampAsync(collection, cancellationToken).ConfigureAwait(false);
+
     /// <summary>Writes only the documents that differ, so that readers never miss the others.</summary>
     public Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken) =>
         _documents.Count < LargeCount ? RestoreSmallAsync(pass, cancellationToken) : RestoreLargeAsync(pass, cancellationToken);

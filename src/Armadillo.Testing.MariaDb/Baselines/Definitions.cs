@@ -73,6 +73,10 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
         return areTables && _definitions.IsSupersetOf(baseline._definitions) ? added : [];
     }
 
+    public bool HasNewTables(Definitions baseline) => _definitions
+        .ExceptBy(baseline._definitions.Select(definition => definition.Name), definition => definition.Name)
+        .Any(definition => definition.Name.StartsWith("table ", StringComparison.Ordinal));
+
     private static async Task<IEnumerable<string[]>> ReadProgramsAsync(SqlSession session, CancellationToken cancellationToken)
     {
         // Of a view, MySQL's catalog lacks the algorithm.

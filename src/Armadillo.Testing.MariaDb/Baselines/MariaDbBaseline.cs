@@ -13,6 +13,25 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
     /// <summary>Whether the mark may have counted changes that the baseline does not have.</summary>
     private bool _mustCompareAll;
 
+    public override async Task<IReadOnlyCollection<string>?> FindWrittenTablesAsync(CancellationToken cancellationToken)
+    {
+        if (WasRestarted)
+        {
+            return null;
+        }
+
+        var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
+        var activity = await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false);
+        if (activity.HasSchemaStatementsSince(Mark) || activity.HasUnattributedWritesSince(Mark, Databases.Rows.Sequences.ToHashSet()))
+        {
+            return null;
+        }
+
+        var written = activity.GetWrittenTablesSince(Mark).ToList();
+        var candidates = await Databases.Rows.FindCandidatesAsync(session, written, cancellationToken).ConfigureAwait(false);
+        return [.. candidates.Select(saved => saved.Table.Name).Union(written).Select(table => table.Name)];
+    }
+
     protected override Task<List<string>> ReadKeptPositionsAsync(CancellationToken cancellationToken) =>
         Databases.Rows.ReadKeptPositionsAsync(Connection.GetAsync, cancellationToken);
 

@@ -107,7 +107,13 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
             NoteKept(added);
         }
 
-        return definitions.DescribeDifference(Databases.Definitions);
+        var difference = definitions.DescribeDifference(Databases.Definitions);
+        if (difference is not null)
+        {
+            NoteSchemaChange(definitions.HasNewTables(Databases.Definitions));
+        }
+
+        return difference;
     }
 
     /// <summary>Ends the connections of tests that keep a lock.</summary>
@@ -118,7 +124,7 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
         var (ended, hasUnknown) = await locks.EndAsync(session, cancellationToken).ConfigureAwait(false);
         if (ended > 0)
         {
-            Note($"{ended} connection{(ended == 1 ? "" : "s")} to {Instance.Name} with an open transaction or a lock ended");
+            NoteDisconnection($"{ended} connection{(ended == 1 ? "" : "s")} to {Instance.Name} with an open transaction or a lock ended");
         }
 
         var prepared = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);

@@ -24,9 +24,12 @@ internal abstract class WholeServerBaseline : SqlBaseline
     /// <summary>The counters when the server was last known to be at the baseline.</summary>
     protected Activity Mark { get; set; } = null!;
 
+    /// <summary>Whether the counters have begun anew since <see cref="Mark"/>.</summary>
+    protected bool WasRestarted => _markedRun != Instance.GetLastRun();
+
     public sealed override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
     {
-        if (_markedRun != Instance.GetLastRun())
+        if (WasRestarted)
         {
             return "the server was restarted, so it no longer knows what was changed";
         }
@@ -67,7 +70,7 @@ internal abstract class WholeServerBaseline : SqlBaseline
 
     public sealed override async Task<bool> HasNewObjectsAsync(CancellationToken cancellationToken)
     {
-        if (_markedRun != Instance.GetLastRun())
+        if (WasRestarted)
         {
             return false;
         }

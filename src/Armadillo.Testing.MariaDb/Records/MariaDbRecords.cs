@@ -57,6 +57,12 @@ internal sealed class MariaDbRecords(ServerContext server, string? isolated = nu
             var counted = table.FirstOrDefault(column => column[3].Contains("auto_increment", StringComparison.Ordinal));
             target.SequenceField = counted?[2];
             target.KeyFields = [.. table.Where(column => column[5] == "PRI").Select(column => column[2])];
+            if (target.KeyFields.Count == 0 && records.IsComparedAcrossReset)
+            {
+                // The server shows a unique index without nullable columns as the primary key.
+                target.KeyFields = [.. table.Where(column => column[5] == "UNI").Select(column => column[2]).Take(1)];
+            }
+
             references.FindAll(key => (key[0], key[1]) == table.Key).ForEach(key => target.AddReference(key[2], $"{key[3]}.{key[4]}"));
 
             // The server formats every type, including the dates and decimals that .NET cannot hold.

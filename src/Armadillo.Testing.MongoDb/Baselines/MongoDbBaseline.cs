@@ -102,6 +102,12 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         _data.OnRestored();
     }
 
+    public override async Task<IReadOnlyCollection<string>?> FindWrittenTablesAsync(CancellationToken cancellationToken)
+    {
+        using var primary = await server.ConnectToPrimaryAsync(cancellationToken).ConfigureAwait(false);
+        return await _data.FindWrittenAsync(primary, cancellationToken).ConfigureAwait(false);
+    }
+
     public override Task<long?> CountWritesAsync(CancellationToken cancellationToken) => WriteCounter.ReadAsync(server, cancellationToken);
 
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)

@@ -129,6 +129,20 @@ internal sealed class StoredData
         return null;
     }
 
+    /// <summary>Returns the names of the collections that were written or created since the last reset; null when unknown.</summary>
+    public async Task<List<string>?> FindWrittenAsync(MongoConnection primary, CancellationToken cancellationToken)
+    {
+        var (changes, _) = await Oplog.ReadAsync(primary, _position, cancellationToken).ConfigureAwait(false);
+        var current = await Catalog.ReadAsync(primary, _server.Exclusions, withIndexes: false, cancellationToken).ConfigureAwait(false);
+        if (changes.Exists(change => change.Collection.IsStorage) || _catalog.FindLoss(current, withIndexes: false) is not null)
+        {
+            return null;
+        }
+
+        var added = current.Collections.Keys.Except(_catalog.Collections.Keys);
+        return [.. changes.Select(change => change.Collection).Union(added).Select(collection => collection.Name)];
+    }
+
     private static Task<BsonDocument> EmptyAsync(MongoConnection primary, CollectionName name, CancellationToken cancellationToken) =>
         primary.RunAsync(
             name.Database,

@@ -36,6 +36,9 @@ internal sealed class DatabaseBaseline(
 
     public string Name => name;
 
+    /// <summary>Is called when the schema needs the slow path, with whether there are new tables.</summary>
+    public required Action<bool> NoteSchemaChange { get; init; }
+
     /// <summary>The highest OID of its objects at the capture.</summary>
     public uint LastObjectId { get; private set; }
 
@@ -109,8 +112,7 @@ internal sealed class DatabaseBaseline(
     /// <summary>Returns whether the reader has found changes that a reset would undo. They stay in the reader for that reset.</summary>
     public async Task<bool> HasChangedAsync(WalReader wal, CancellationToken cancellationToken)
     {
-        var files = wal.Take(id);
-        wal.Add(id, files);
+        var files = wal.Peek(id);
         if (files.Count == 0)
         {
             return false;
@@ -121,6 +123,32 @@ internal sealed class DatabaseBaseline(
         var hasChanged = await HasChangedAsync(lent.Connection, wal, files, cancellationToken).ConfigureAwait(false);
         lent.Complete();
         return hasChanged;
+    }
+
+    /// <summary>Returns the names of the tables that may have been written; null for all. The changes stay in the reader.</summary>
+    public async Task<List<string>?> FindWrittenTablesAsync(WalReader wal, CancellationToken cancellationToken)
+    {
+        if (_foreignStorage is not null)
+        {
+            return null;
+        }
+
+        var files = wal.Peek(id);
+        files.UnionWith(_relations.Where(relation => !relation.IsLogged).Select(relation => relation.File));
+        if (files.Count == 0)
+        {
+            return [];
+        }
+
+        var lent = await server.KeptConnections.BorrowAsync(name, cancellationToken).ConfigureAwait(false);
+        await using var returnsConnection = lent.ConfigureAwait(false);
+        var changed = await FindChangedAsync(lent.Connection, files, cancellationToken).ConfigureAwait(false);
+        wal.Add(id, changed.Select(relation => relation.File));
+        var changedCatalogs = await FindChangedCatalogsAsync(lent.Connection, changed, cancellationToken).ConfigureAwait(false);
+        lent.Complete();
+
+        var tables = changed.Where(relation => relation.Kind is RelationKind.Table or RelationKind.Excluded);
+        return changedCatalogs is null ? [.. tables.SelectMany(table => table.ExclusionNames)] : null;
     }
 
     /// <summary>Undoes the changes that the reader has found in this database.</summary>
@@ -207,9 +235,15 @@ internal sealed class DatabaseBaseline(
             return true;
         }
 
+        return await FindChangedCatalogsAsync(connection, changed, cancellationToken).ConfigureAwait(false) is not null;
+    }
+
+    private async Task<string?> FindChangedCatalogsAsync(
+        NpgsqlConnection connection, List<Relation> changed, CancellationToken cancellationToken)
+    {
         var names = changed.Where(relation => relation.Kind == RelationKind.Catalog).Select(relation => relation.Name).ToHashSet();
         var checksums = await catalogs.HashAsync(connection, names.Contains, cancellationToken).ConfigureAwait(false);
-        return SystemCatalogs.FindChanged(_schema.Checksums, checksums) is not null;
+        return SystemCatalogs.FindChanged(_schema.Checksums, checksums);
     }
 
     /// <summary>Returns the relations that the files belong to, and those that have got another file.</summary>
@@ -232,12 +266,12 @@ internal sealed class DatabaseBaseline(
 
     private async Task<string?> FindObstacleAsync(NpgsqlConnection connection, List<Relation> changed, CancellationToken cancellationToken)
     {
-        var names = changed.Where(relation => relation.Kind == RelationKind.Catalog).Select(relation => relation.Name).ToHashSet();
-        var checksums = await catalogs.HashAsync(connection, names.Contains, cancellationToken).ConfigureAwait(false);
-        if (SystemCatalogs.FindChanged(_schema.Checksums, checksums) is { } changedCatalogs)
+        if (await FindChangedCatalogsAsync(connection, changed, cancellationToken).ConfigureAwait(false) is { } changedCatalogs)
         {
             if (await _schema.TryExtendAsync(connection, catalogs, cancellationToken).ConfigureAwait(false) is not { } extended)
             {
+                var created = changed.ExceptBy(_capturedRelations.Select(relation => relation.Name), relation => relation.Name);
+                NoteSchemaChange(created.Any(relation => relation.Kind == RelationKind.Table));
                 return $"the test changed the schema of database {name} ({changedCatalogs})";
             }
 

@@ -205,6 +205,33 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         return false;
     }
 
+    public override async Task<IReadOnlyCollection<string>?> FindWrittenTablesAsync(CancellationToken cancellationToken)
+    {
+        if (!_wal.IsAvailable || _run != CurrentRun || server.GetCreatedDatabases(Topology.Events.CurrentTest).Any())
+        {
+            return null;
+        }
+
+        _serverChange ??= await ReadLogAsync(cancellationToken).ConfigureAwait(false);
+        if (_serverChange is not null || await FindSharedCatalogChangeAsync(cancellationToken).ConfigureAwait(false) is not null)
+        {
+            return null;
+        }
+
+        var names = new List<string>();
+        foreach (var database in _databases)
+        {
+            if (await database.FindWrittenTablesAsync(_wal, cancellationToken).ConfigureAwait(false) is not { } written)
+            {
+                return null;
+            }
+
+            names.AddRange(written);
+        }
+
+        return names;
+    }
+
     public override async Task<bool> HasNewObjectsAsync(CancellationToken cancellationToken)
     {
         // Only the slow path restores the list of database instances.
@@ -354,7 +381,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         void OnTerminated(string note)
         {
             mustRecount = true;
-            Note(note);
+            NoteDisconnection(note);
         }
     }
 
@@ -403,7 +430,10 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             // Without the log, only a comparison shows that a template is unchanged.
             if (isOpen && (!isTemplate || !_wal.IsAvailable))
             {
-                _databases.Add(new DatabaseBaseline(id, name, server, _catalogs, StorageDirectory, RestoresRowOrder, NoteCost));
+                _databases.Add(new DatabaseBaseline(id, name, server, _catalogs, StorageDirectory, RestoresRowOrder, NoteCost)
+                {
+                    NoteSchemaChange = NoteSchemaChange,
+                });
             }
             else
             {
@@ -510,16 +540,15 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     /// <summary>Names the changed catalogs of the whole server. The next call compares them again, as the change may be undone.</summary>
     private async Task<string?> FindSharedCatalogChangeAsync(CancellationToken cancellationToken)
     {
-        var files = _wal.Take(WalReader.SharedCatalogs);
-        if (files.Count == 0 && _wal.IsAvailable)
+        if (_wal.Peek(WalReader.SharedCatalogs).Count == 0 && _wal.IsAvailable)
         {
             return null;
         }
 
         var changed = SystemCatalogs.FindChanged(_sharedChecksums, await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false));
-        if (changed is not null)
+        if (changed is null)
         {
-            _wal.Add(WalReader.SharedCatalogs, files);
+            _wal.Take(WalReader.SharedCatalogs);
         }
 
         return changed;

@@ -93,6 +93,9 @@ internal sealed class WalReader
         }
     }
 
+    /// <summary>Returns the changed files of a database, which stay changed.</summary>
+    public HashSet<uint> Peek(uint database) => _changedFiles.TryGetValue(database, out var files) ? [.. files] : [];
+
     /// <summary>Returns the changed files of a database, and forgets them.</summary>
     public HashSet<uint> Take(uint database) => _changedFiles.Remove(database, out var files) ? files : [];
 

@@ -20,7 +20,12 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
              WHERE a.attrelid = c.oid AND (a.attidentity <> '' OR pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval%')
              ORDER BY a.attnum LIMIT 1),
             ARRAY(SELECT a.attname::text FROM pg_index i JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY (i.indkey)
-                WHERE i.indrelid = c.oid AND i.indisprimary ORDER BY a.attnum)
+                WHERE i.indrelid = c.oid AND i.indisprimary ORDER BY a.attnum),
+            (SELECT array_agg(a.attname::text ORDER BY a.attnum)
+             FROM pg_index i JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY (i.indkey[0:i.indnkeyatts - 1])
+             WHERE i.indrelid = c.oid AND i.indisunique AND i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL
+             GROUP BY i.indexrelid, i.indisprimary
+             ORDER BY i.indisprimary DESC, bool_and(a.attnotnull) DESC, count(*), min(a.attnum) LIMIT 1)
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
         WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND c.relpersistence <> 't' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
         """;
@@ -66,11 +71,16 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
             foreach (var (table, target) in tables.Zip(targets))
             {
                 target.SequenceField = table.SequenceColumn;
-                target.KeyFields = table.KeyColumns;
+                target.KeyFields = records.IsComparedAcrossReset ? table.UniqueColumns : table.KeyColumns;
                 foreach (var reference in references.Where(reference => reference.Child == table))
                 {
                     target.AddReference(reference.Column, Qualify(reference.Parent));
                 }
+            }
+
+            if (records.IsComparedAcrossReset && tables.Count > 0)
+            {
+                await ReadLargeTablesAsync(connection, tables, targets, records.MaxRecords, cancellationToken).ConfigureAwait(false);
             }
 
             // One statement sees all tables at the same moment.
@@ -105,6 +115,22 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
 
     private bool IsExcluded(Table table) => server.Exclusions.Contains(table.Name, $"{table.Schema}.{table.Name}");
 
+    /// <summary>Takes the tables that it has read off both lists. Its transaction ends when the connection is returned.</summary>
+    private static async Task ReadLargeTablesAsync(
+        NpgsqlConnection connection, List<Table> tables, List<RecordTable> targets, int maxRows, CancellationToken cancellationToken)
+    {
+        await connection.ExecuteAsync(["BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", "SET LOCAL jit = off"], cancellationToken)
+            .ConfigureAwait(false);
+        var parts = new TableParts(connection);
+        foreach (var large in await parts.FindLargeAsync(tables.Select(table => table.Sql), cancellationToken).ConfigureAwait(false))
+        {
+            var index = tables.FindIndex(table => table.Sql == large);
+            await parts.ReadAsync(large, targets[index], maxRows, cancellationToken).ConfigureAwait(false);
+            tables.RemoveAt(index);
+            targets.RemoveAt(index);
+        }
+    }
+
     private static async Task<(Dictionary<string, Table> Tables, List<Reference> References)> ReadCatalogAsync(
         NpgsqlConnection connection, CancellationToken cancellationToken)
     {
@@ -118,6 +144,7 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
                 row.GetString(0), row.GetString(1), row.GetString(2), row.GetBoolean(3), row.GetBoolean(4), row.GetValue(5) as string)
             {
                 KeyColumns = row.GetFieldValue<string[]>(6),
+                UniqueColumns = row.GetValue(7) as string[] ?? [],
             };
 
         void AddReference(NpgsqlDataReader row)
@@ -147,6 +174,9 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
     private sealed record Table(string Sql, string Schema, string Name, bool HasRows, bool IsPlain, string? SequenceColumn)
     {
         public string[] KeyColumns { get; init; } = [];
+
+        /// <summary>Those of the primary key, or else of the best unique index.</summary>
+        public string[] UniqueColumns { get; init; } = [];
     }
 
     private sealed record Reference(Table Child, Table Parent, string Column, bool Cascades);

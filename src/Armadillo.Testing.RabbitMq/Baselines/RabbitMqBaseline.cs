@@ -249,7 +249,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
 
         if (hasClosed)
         {
-            Note("connections that the test left open were closed");
+            NoteDisconnection("connections that the test left open were closed");
             await WaitAsync(queues => !queues.Exists(HasNewClient), cancellationToken).ConfigureAwait(false);
         }
     }

@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Redis.Replication;
+using Armadillo.Testing.Redis.Wire;
 
 namespace Armadillo.Testing.Redis.Baselines;
 
@@ -88,6 +90,16 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
         {
             throw new InvalidOperationException($"the data directory of {Instance.Name} was restored, but {reason}");
         }
+    }
+
+    public override async Task<IReadOnlyCollection<string>?> FindWrittenTablesAsync(CancellationToken cancellationToken)
+    {
+        if (_keys is null || await _keys.FindWrittenAsync(cancellationToken).ConfigureAwait(false) is not { } names)
+        {
+            return null;
+        }
+
+        return names.Select(name => CommandKinds.GetGroup(Encoding.UTF8.GetString(name))).ToHashSet();
     }
 
     public override Task<long?> CountWritesAsync(CancellationToken cancellationToken) =>

@@ -74,6 +74,10 @@ internal sealed class StoredKeys
     /// <summary>Whether a restore deletes all keys on replicas too, and not only those that the server has.</summary>
     public bool FlushesAll(bool keepsIndexes) => _hasFlushAll && !keepsIndexes && _exclusions.IsEmpty;
 
+    /// <summary>Returns the keys that may differ from the baseline; null when unknown.</summary>
+    public async Task<IEnumerable<byte[]>?> FindWrittenAsync(CancellationToken cancellationToken) =>
+        (await _writes.PeekAsync(this, cancellationToken).ConfigureAwait(false))?.Concat(_untrackedNames);
+
     /// <summary>Makes the next restore replace the keys even if the server has not changed any.</summary>
     public void Invalidate()
     {

@@ -59,6 +59,8 @@ internal sealed class WriteTracker(Instance server) : IDisposable
             var info = await ServerInfo.ReadAsync(session.Connection, cancellationToken).ConfigureAwait(false);
             if (!session.Changes.HasSeenFlush && !MayHaveWrittenSilently(session.Start, info))
             {
+                names.AddRange(session.Peeked);
+                session.Peeked.Clear();
                 return (names, info);
             }
         }
@@ -69,6 +71,23 @@ internal sealed class WriteTracker(Instance server) : IDisposable
 
         Dispose();
         return null;
+    }
+
+    /// <summary>Returns the names that the next <see cref="TakeAsync"/> will return too; null when they are unknown.</summary>
+    public async Task<List<byte[]>?> PeekAsync(object owner, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var names = (await TakeAsync(owner, cancellationToken).ConfigureAwait(false))?.Names;
+            _session?.Peeked.AddRange(names ?? []);
+            return names;
+        }
+        catch
+        {
+            // Some names may be lost, so the reset must write all keys.
+            Dispose();
+            throw;
+        }
     }
 
     /// <summary>Returns how many of the server's clients are its own.</summary>
@@ -110,5 +129,8 @@ internal sealed class WriteTracker(Instance server) : IDisposable
             || (name.Contains('.', StringComparison.Ordinal) && !name.Equals("ft._list", StringComparison.OrdinalIgnoreCase));
     }
 
-    private sealed record Session(object Owner, RedisConnection Connection, long ConnectionId, KeyChanges Changes, ServerInfo Start);
+    private sealed record Session(object Owner, RedisConnection Connection, long ConnectionId, KeyChanges Changes, ServerInfo Start)
+    {
+        public List<byte[]> Peeked { get; } = [];
+    }
 }

@@ -86,7 +86,8 @@ public sealed class PlainFixtureTests
             Assert.False(await tests.Fixture.Agency.WriteAsync([owner.Set("eve")], [owner.Is("bob")]));
         });
 
-        Assert.Matches("earlier tests have written to locks/printer.*ResetData", await tests.RunFailingAsync(FailAsync));
+        var output = await tests.RunFailingAsync(async () => Assert.Null(await tests.Fixture.Agency.ReadAsync(owner)));
+        Assert.Matches("earlier tests have written to locks/printer.*ResetData", output);
     }
 
     [Fact]
@@ -102,7 +103,18 @@ public sealed class PlainFixtureTests
         });
 
         Assert.DoesNotContain("earlier tests", first, StringComparison.Ordinal);
-        Assert.Matches("earlier tests have written to _system.orders.*ResetData", await tests.RunFailingAsync(FailAsync));
+        Assert.DoesNotContain("earlier tests", await tests.RunFailingAsync(FailAsync), StringComparison.Ordinal);
+        Assert.Matches("earlier tests have written to _system.orders.*ResetData", await tests.RunFailingAsync(() => OrderAsync(tests)));
+
+        await using var cured = new TestSeries<Seeded>(() => new() { ResetData = true });
+        await cured.RunAsync(() => OrderAsync(cured));
+        await cured.RunAsync(() => OrderAsync(cured));
+
+        static async Task OrderAsync(TestSeries<Seeded> series)
+        {
+            await series.Fixture.Server.InsertAsync("orders", new JsonObject());
+            Assert.Single(await series.Fixture.Server.QueryAsync("FOR d IN orders RETURN d"));
+        }
     }
 
     [Theory]
@@ -278,7 +290,10 @@ public sealed class PlainFixtureTests
 
     private sealed class Seeded : OneServer
     {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { AllowListingDatabases = true };
+        public bool ResetData { get; init; }
+
+        protected override SingleServerSpec Configure(SingleServerSpec spec) =>
+            Lab.SingleServer with { AllowListingDatabases = true, ResetData = ResetData };
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
             Server.CreateCollectionAsync("orders", cancellationToken: cancellationToken);

@@ -44,7 +44,7 @@ public sealed class RowOrderTests : IClassFixture<ForeignServer>
         AssertKeepsOrderAsync(new PostgresSpec { Executable = Prerequisites.NewestPostgresServer }, restoresRowOrder: true, "products");
 
     [Fact]
-    public async Task A_failed_test_names_the_setting_and_only_the_tables_whose_order_has_changed()
+    public async Task A_failed_test_names_the_setting_only_if_it_has_read_a_reordered_table_unsorted()
     {
         await using var tests = new TestSeries<Seeded>(() => new Seeded(new PostgresSpec(), restoresRowOrder: false));
         await tests.RunAsync(() => tests.Fixture.RunAsync("""
@@ -52,10 +52,16 @@ public sealed class RowOrderTests : IClassFixture<ForeignServer>
             INSERT INTO appended VALUES (0); DELETE FROM appended WHERE id = 1001
             """));
 
-        Assert.Matches("order of the rows in public.products, public.touched on db has .*Tests:RestoreRowOrder", await FailAsync(tests));
+        Assert.Matches("hint: the order of the rows in public.products on db has .*RestoreRowOrder", await FailAsync(tests, "products"));
+        Assert.Contains("public.touched", await FailAsync(tests, "touched"), StringComparison.Ordinal);
+        foreach (var source in new[] { "pictures", "appended", "products ORDER BY id" })
+        {
+            await tests.RunAsync(async () => Assert.Equal("1", await tests.Fixture.RunAsync($"SELECT id FROM {source} LIMIT 1")));
+            Assert.DoesNotContain("RestoreRowOrder", await FailAsync(tests, source), StringComparison.Ordinal);
+        }
 
         await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE rentals"));
-        Assert.DoesNotContain("RestoreRowOrder", await FailAsync(tests), StringComparison.Ordinal);
+        Assert.DoesNotContain("RestoreRowOrder", await FailAsync(tests, "products"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -71,8 +77,8 @@ public sealed class RowOrderTests : IClassFixture<ForeignServer>
         Assert.Equal("1000", await SeededTables.RunAsync(reader, "SELECT count(*) FROM films"));
     }
 
-    private static Task<string> FailAsync(TestSeries<Seeded> tests) =>
-        tests.RunFailingAsync(static () => throw new InvalidOperationException("on purpose"));
+    private static Task<string> FailAsync(TestSeries<Seeded> tests, string source) =>
+        tests.RunFailingAsync(async () => Assert.Fail($"{await tests.Fixture.RunAsync($"SELECT id FROM {source} LIMIT 1")}"));
 
     private static async Task AssertKeepsOrderAsync(PostgresSpec spec, bool restoresRowOrder, params string[] tables)
     {

@@ -60,11 +60,25 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
     /// <returns>Its output.</returns>
     public async Task<string> RunFailingAsync<TResource>(Func<TResource, Task> bodyAsync)
     {
+        Exception? unexpected = null;
+        var output = await RunThrowingAsync<TResource>(async resource =>
+        {
+            unexpected = await Record.ExceptionAsync(() => bodyAsync(resource));
+            throw new InvalidOperationException("on purpose");
+        });
+        Assert.Null(unexpected);
+        return output;
+    }
+
+    /// <summary>Runs a test that asks only for an isolated resource, and whose body must fail.</summary>
+    /// <returns>Its output.</returns>
+    public async Task<string> RunThrowingAsync<TResource>(Func<TResource, Task> bodyAsync)
+    {
         var test = new Test($"test {Interlocked.Increment(ref _count)}");
         var scope = await _run.BeginAsync(test, typeof(ClassWith<TResource>), [Fixture], []);
         scope.Enter();
-        await bodyAsync((TResource)scope.Resolve(typeof(TResource)));
-        Assert.Empty(await scope.EndAsync(TestOutcome.Failed, new InvalidOperationException("on purpose")));
+        var resource = (TResource)scope.Resolve(typeof(TResource));
+        Assert.Empty(await scope.EndAsync(TestOutcome.Failed, await Assert.ThrowsAnyAsync<Exception>(() => bodyAsync(resource))));
         return test.Output;
     }
 

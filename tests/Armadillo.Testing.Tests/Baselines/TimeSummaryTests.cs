@@ -1,4 +1,4 @@
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Tests.Baselines;
@@ -24,9 +24,9 @@ public sealed class TimeSummaryTests
     [Fact]
     public void Restarts_between_classes_are_named_however_many_tests_each_class_has()
     {
-        var line = Assert.Single(Describe(resetCount: 200, slowCount: 10, secondsEach: 1, SetUpAdvice.SlowSwitch));
+        var line = Assert.Single(Describe(resetCount: 200, slowCount: 10, secondsEach: 1, TimeLoss.SchemaOfClass));
 
-        Assert.Contains("Tests:ClassSetUps=Shared", line, StringComparison.Ordinal);
+        Assert.Contains("the set-ups of classes changed the schema", line, StringComparison.Ordinal);
     }
 
     [Theory]

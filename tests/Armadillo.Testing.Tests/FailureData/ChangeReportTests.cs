@@ -58,6 +58,10 @@ public sealed class ChangeReportTests
     [InlineData("""{ "name": "colour", "value": "red" }""", "name=colour, value=red")]
     [InlineData("""{ "CustomerVATRateID": 9, "passenger": "Ann" }""", "CustomerVATRateID=9, passenger=Ann")]
     [InlineData("""{ "password_changed_at": "2026-01-02T03:04:05" }""", "password_changed_at=2026-01-02T03:04:05")]
+    [InlineData("""{ "total_tokens": 11, "TokenCount": 2, "pin_attempts": 3 }""", "total_tokens=11, TokenCount=2, pin_attempts=3")]
+    [InlineData("""{ "key": "ann:tokens_used", "value": 7 }""", "key=ann:tokens_used, value=7")]
+    [InlineData("""{ "key": "tokens:ann", "value": 123456 }""", "key=tokens:ann, value=***")]
+    [InlineData("""{ "pin_code": 1234, "tokens": [1234], "all_tokens": "a b" }""", "pin_code=***, tokens[0]=***, all_tokens=***")]
     public async Task Columns_keep_their_names_by_which_secrets_are_recognized(string row, string shown) =>
         Assert.EndsWith($"items  {shown}", await DescribeAsync([], [JsonElement.Parse(row)]), StringComparison.Ordinal);
 
@@ -99,7 +103,7 @@ public sealed class ChangeReportTests
         Assert.Equal("the test has changed no row of db\n  not compared: items (more than 100,000 rows)", output);
     }
 
-    private static Task<DataSnapshot> ReadAsync(object[] rows) => DataSnapshot.ReadAsync(new Reader(rows), Deadline.Never);
+    private static Task<DataSnapshot> ReadAsync(object[] rows) => new SnapshotRead(new Reader(rows), Deadline.Never).RunAsync();
 
     private async Task<ChangeReport> CreateReportAsync(object[] before, object[] after) =>
         new(DataChanges.Find("db", await ReadAsync(before), await ReadAsync(after)), _mask);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.Tests.Processes;
 using Armadillo.Testing.Tests.Time;

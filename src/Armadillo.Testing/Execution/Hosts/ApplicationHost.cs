@@ -14,6 +14,7 @@ internal sealed partial class ApplicationHost
 {
     /// <summary>Weak, because a host that is built and dropped never reports its end.</summary>
     private readonly WeakReference<IHost> _host;
+    private readonly CancellationToken _started;
     private readonly CancellationToken _stopping;
 
     /// <summary>The numbers in its configuration that could be ports.</summary>
@@ -27,6 +28,7 @@ internal sealed partial class ApplicationHost
     {
         _host = new WeakReference<IHost>(host);
         _topologies = topologies;
+        _started = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted;
         _stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         Name = host.Services.GetRequiredService<IHostEnvironment>().ApplicationName;
         IsUnderTestServer = host.Services.GetService<IHostLifetime>()?.GetType().Namespace == "Microsoft.AspNetCore.TestHost";
@@ -41,6 +43,9 @@ internal sealed partial class ApplicationHost
 
     /// <summary>Whether its stop has begun. The timers of a host that nobody refers to anymore may still be running.</summary>
     public bool IsStopping => _stopping.IsCancellationRequested;
+
+    /// <summary>Whether its startup has succeeded, even if it has stopped since.</summary>
+    public bool HasStarted => _started.IsCancellationRequested;
 
     /// <summary>Whether it runs in ASP.NET Core's in-memory server, which a stub for other code to call does not.</summary>
     public bool IsUnderTestServer { get; }

@@ -15,9 +15,13 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     private readonly ConcurrentQueue<ServerRequest> _requests = [];
     private ActivityListener? _listener;
     private IDisposable? _httpWatch;
+    private long _count;
 
     /// <summary>The requests, in the order in which they completed.</summary>
     public IReadOnlyList<ServerRequest> Requests => [.. _requests];
+
+    /// <summary>The <see cref="ServerRequest.Number"/> of the last request.</summary>
+    public long Count => Interlocked.Read(ref _count);
 
     /// <summary>Records until it is disposed.</summary>
     public void Start()
@@ -76,7 +80,11 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
                 var status => status?.ToString() ?? error ?? "ok",
             },
             error is not null || activity.Status == ActivityStatusCode.Error)
-        { IsOwn = LibraryWork.IsCurrent });
+        {
+            IsOwn = LibraryWork.IsCurrent,
+            Number = Interlocked.Increment(ref _count),
+            Ending = text.Length > MaxTextLength ? text[^MaxTextLength..] : "",
+        });
         if (_requests.Count > MaxRequests)
         {
             _requests.TryDequeue(out _);
@@ -104,4 +112,12 @@ internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, str
     /// <summary>Whether this library has sent it for its own purposes, for example as a health check.</summary>
     [JsonIgnore]
     public bool IsOwn { get; init; }
+
+    /// <summary>Its position among all requests of the topology, from 1.</summary>
+    [JsonIgnore]
+    public long Number { get; init; }
+
+    /// <summary>The end of a text that was cut, which in a long query has the tables and the order; otherwise empty.</summary>
+    [JsonIgnore]
+    public string Ending { get; init; } = "";
 }

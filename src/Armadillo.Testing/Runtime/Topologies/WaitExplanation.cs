@@ -147,6 +147,11 @@ internal static class WaitHints
             return $"{target.Name} runs and was checked until the timeout; compare the condition with what was last seen and with the log.";
         }
 
+        if (instances.All(instance => instance.State == InstanceState.Running || instance.Parts.HasCompleted))
+        {
+            return "all instances run, and the condition was checked until the timeout; compare it with what was last seen.";
+        }
+
         return "on a slow machine or with a sanitizer build, raise the option TimeoutMultiplier; otherwise read the logs in the directory below.";
     }
 

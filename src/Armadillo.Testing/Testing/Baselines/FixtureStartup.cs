@@ -1,5 +1,5 @@
-using System.Data.Common;
 using System.Diagnostics;
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.Hosts;
 
 namespace Armadillo.Testing.Baselines;
@@ -7,9 +7,6 @@ namespace Armadillo.Testing.Baselines;
 /// <summary>The policy of a fixture that has run its <c>BaselineApplication</c>, whose startup is therefore in the baseline.</summary>
 internal sealed class FixtureStartup(TopologyBaseline baseline) : IStartupPolicy
 {
-    /// <summary>The class of SQLSTATE for a violated constraint, in the SQL standard.</summary>
-    private const string ConstraintViolation = "23";
-
     private ISharedApplications? _search;
     private long _testTimestamp;
 
@@ -17,10 +14,7 @@ internal sealed class FixtureStartup(TopologyBaseline baseline) : IStartupPolicy
 
     public string? Remedy => null;
 
-    /// <summary>The background services that had not finished when the application was stopped.</summary>
-    public IReadOnlyList<string> UnfinishedServices { get; set; } = [];
-
-    public IStartupPolicy CopyFor(TopologyBaseline other) => new FixtureStartup(other) { UnfinishedServices = UnfinishedServices };
+    public IStartupPolicy CopyFor(TopologyBaseline other) => new FixtureStartup(other);
 
     public Task SetOwnerAsync(StartupOwner? owner)
     {
@@ -43,26 +37,15 @@ internal sealed class FixtureStartup(TopologyBaseline baseline) : IStartupPolicy
         return Task.FromResult<Exception?>(null);
     }
 
-    public IEnumerable<string> ExplainFailure(IEnumerable<Exception> exceptions)
+    public Hint? Explain(HintEvidence evidence)
     {
-        if (UnfinishedServices.Count > 0)
-        {
-            yield return StartupAdvice.DescribeUnfinished(UnfinishedServices);
-        }
-
-        var hasStartedApplication = baseline.Topology.Activity.FindHostBuiltSince(_testTimestamp) is not null;
-        if (hasStartedApplication && exceptions.Any(IsConstraintViolation))
-        {
-            yield return StartupAdvice.RepeatedSeed;
-        }
+        var hasFailedToStart = baseline.Topology.Activity.FindHostBuiltSince(_testTimestamp) is { HasStarted: false };
+        return hasFailedToStart && evidence.HasDuplicateKey ? Hint.RepeatedSeed : null;
     }
 
     public void Dispose()
     {
     }
-
-    private static bool IsConstraintViolation(Exception exception) =>
-        exception is DbException { SqlState: { } state } && state.StartsWith(ConstraintViolation, StringComparison.Ordinal);
 
     private bool IsSharedAndNew(ApplicationHost host) =>
         _search is not null && host.BuildTimestamp > _testTimestamp && _search.FindsFromClass(host);

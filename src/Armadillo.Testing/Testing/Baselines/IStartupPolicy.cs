@@ -1,3 +1,5 @@
+using Armadillo.Testing.Hints;
+
 namespace Armadillo.Testing.Baselines;
 
 /// <summary>Decides what becomes of the data that an application in the test process writes at startup.</summary>
@@ -31,9 +33,8 @@ internal interface IStartupPolicy : IDisposable
     /// <returns>Why the test may have had wrong data; null when its data was right.</returns>
     Task<Exception?> EndTestAsync(bool hasFailed) => Task.FromResult<Exception?>(null);
 
-    /// <summary>Returns the possible causes of a test's failure.</summary>
-    /// <param name="exceptions">The exception of the test, and all that have caused it.</param>
-    IEnumerable<string> ExplainFailure(IEnumerable<Exception> exceptions) => [];
+    /// <summary>Returns the hint for a test that has failed because of this policy; null for any other.</summary>
+    Hint? Explain(HintEvidence evidence) => null;
 }
 
 /// <summary>Treats the startup of an application like any other change: the reset after the test undoes it.</summary>

@@ -18,7 +18,13 @@ internal sealed class ResetReport
     public bool WasSlow => SlowReason is not null;
 
     /// <summary>Why the first server took the slow path; null when none did.</summary>
-    public string? SlowReason { get; set; }
+    public string? SlowReason { get; private set; }
+
+    /// <summary>What the kit of that server has seen of a changed schema.</summary>
+    public SchemaChange SchemaChange { get; private set; }
+
+    /// <summary>How it has ended the connections of clients, each as a predicate for "the reset".</summary>
+    public List<string> Disconnections { get; } = [];
 
     /// <summary>Whether an application in the test process was started since the previous reset.</summary>
     public bool HasTestStartedApplication { get; set; }
@@ -44,6 +50,19 @@ internal sealed class ResetReport
         {
             Costs.Add(new ResetCost($"each reset checks and restores {server.Instance.Name}", time));
         }
+    }
+
+    public void AddSlowPath(ServerBaseline server, string reason)
+    {
+        if (SlowReason is null)
+        {
+            SlowReason = reason;
+            SchemaChange = server.SchemaChange;
+        }
+
+        var action = server.Instance.Plan.Spec.IsLaunched ? "restarted" : "restored";
+        Lines.Add($"slow reset of {server.Instance.Name}: {reason}");
+        Disconnections.Add($"has {action} {server.Instance.Name}, because {reason}");
     }
 
     public void RequestFreshTopology(string reason)

@@ -10,16 +10,6 @@ internal static class StartupAdvice
 
     public const string Replacement = $"Replace {nameof(TestOptions.BaselineAfterStartup)} with {Line} on the fixture.";
 
-    public const string RepeatedSeed = "the baseline has the rows that the BaselineApplication seeded, and the application of this test "
-        + "may have inserted them again. Let the seed skip rows that exist, or use a fixture without BaselineApplication.";
-
-    public const string IsolatedResource = "the BaselineApplication prepares only the fixture's own database, and this test has an "
-        + "isolated one. Give the spec Migrations, or use the fixture's ConnectionString.";
-
-    public static string DescribeUnfinished(IEnumerable<string> services) =>
-        $"the BaselineApplication was stopped when it was idle, while {string.Join(", ", services)} had not finished. "
-        + "If that migrates or seeds after a pause, wait for it in BaselineApplicationAsync.";
-
     /// <summary>Creates the exception for a test that has failed on a shared application whose startup seemed to write nothing.</summary>
     public static InvalidOperationException SuspectLateStartup() =>
         new($"This test may have failed because {nameof(TestOptions.BaselineAfterStartup)} does not keep what an application writes "

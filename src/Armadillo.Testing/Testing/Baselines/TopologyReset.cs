@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 
@@ -17,13 +18,13 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
 
     /// <summary>The servers whose next reset must be slow, and why.</summary>
     private readonly Dictionary<Instance, string> _slowReasons = [];
+    /// <summary>What a slow reset may have taken from an application that kept running; null before such a reset.</summary>
+    private string? _applicationLoss;
+
     private long _lastResetTimestamp;
 
     /// <summary>The report of the reset after the last test; null before it.</summary>
     public ResetReport? LastReport { get; private set; }
-
-    /// <summary>What a slow reset may have taken from an application that kept running; null before such a reset.</summary>
-    public string? ApplicationWarning { get; private set; }
 
     private Topology Topology => baseline.Topology;
 
@@ -47,18 +48,22 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
 
     public void RequireSlowPath(Instance server, string reason) => _slowReasons[server] = reason;
 
-    /// <summary>Returns a possible cause of a test's failure for each server on which resets have left rows out of order.</summary>
-    public IEnumerable<string> DescribeReorderedTables()
+    /// <summary>Returns the tables in which resets have left rows out of order.</summary>
+    public IEnumerable<(string Server, string Table)> ListReorderedTables() =>
+        from server in Captured
+        from table in factory.FindReorderedTables(server.Instance)
+        select (server.Instance.Name, table);
+
+    /// <summary>Returns the hint for a test that misses an object which a reset has taken from a running application.</summary>
+    public Hint? Explain(HintEvidence evidence)
     {
-        foreach (var instance in Captured.Select(server => server.Instance))
+        if (_applicationLoss is null || evidence.MissingObject is not { } name)
         {
-            if (factory.FindReorderedTables(instance) is [_, ..] tables)
-            {
-                yield return $"the order of the rows in {string.Join(", ", tables)} on {instance.Name} has changed in earlier tests. "
-                    + $"If this test depends on it, sort by a unique key, or set Tests:{nameof(TestOptions.RestoreRowOrder)} to true "
-                    + "(ARMADILLO_TESTS__RESTORE_ROW_ORDER=true).";
-            }
+            return null;
         }
+
+        var hasExisted = evidence.WasUsedEarlier(name) || _applicationLoss.Contains($".{name} ", StringComparison.Ordinal);
+        return hasExisted ? Hint.LostObject(name, _applicationLoss) : null;
     }
 
     /// <summary>Returns to the baseline when no test has left the servers to be reset.</summary>
@@ -95,8 +100,8 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
             NoteRuns();
             if (report.WasSlow && newHost is { IsAlive: true } && baseline.Startup is NoStartupPolicy)
             {
-                ApplicationWarning ??= $"{newHost.Name} was started during a test, and has lost whatever it created then. "
-                    + StartupAdvice.Hint;
+                _applicationLoss ??= $"{newHost.Name} was started during a test, and has lost whatever it created then "
+                    + $"({report.SlowReason}). {StartupAdvice.Hint}";
             }
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested && Topology.CrashReports.FirstUnaccepted is null)
@@ -144,8 +149,11 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
             reasons = await TryResetAsync(Captured, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
         }
 
-        report.SlowReason = reasons.Values.FirstOrDefault();
-        report.Lines.AddRange(reasons.Select(reason => $"slow reset of {reason.Key.Instance.Name}: {reason.Value}"));
+        foreach (var slow in reasons)
+        {
+            report.AddSlowPath(slow.Key, slow.Value);
+        }
+
         var dependents = FindRunningDependents([.. reasons.Keys.Select(server => server.Instance)]);
         var directories = reasons.Keys.OfType<DataDirectoryBaseline>().Select(server => server.Instance);
         await restarts.StopAsync([.. dependents, .. directories], cancellationToken).ConfigureAwait(false);
@@ -238,9 +246,9 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
         {
             if (server.FindApplicationInTestProcess() is { } application)
             {
-                ApplicationWarning = $"{application} runs in the test process, and has lost whatever it created on {server.Instance.Name} "
+                _applicationLoss = $"{application} runs in the test process, and has lost whatever it created on {server.Instance.Name} "
                     + $"after the baseline was captured ({reason}). {server.AdviceOnLostObjects}";
-                report.Lines.Add(ApplicationWarning);
+                report.Lines.Add(_applicationLoss);
             }
         }
     }
@@ -266,6 +274,11 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
         report.FastPathTime += Stopwatch.GetElapsedTime(begin);
         Array.ForEach(results, result => report.AddCosts(result.Server, result.Time));
         report.Lines.AddRange([.. results.SelectMany(result => result.Server.TakeNotes()).Except(report.Lines)]);
+        foreach (var server in results.Select(result => result.Server).Where(server => server.DisconnectionReason is not null))
+        {
+            report.Disconnections.Add($"has ended connections to {server.Instance.Name} ({server.DisconnectionReason})");
+        }
+
         return results.Where(result => result.Reason is not null).ToDictionary(result => result.Server, result => result.Reason!);
 
         async Task<string?> TryAsync(ServerBaseline server)
@@ -275,6 +288,8 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
                 LibraryWork.EnterPolling();
             }
 
+            server.SchemaChange = SchemaChange.None;
+            server.DisconnectionReason = null;
             try
             {
                 return FindSlowReason(server) ?? await server.TryResetAsync(limit.Token).ConfigureAwait(false);

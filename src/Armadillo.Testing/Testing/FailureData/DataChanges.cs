@@ -11,7 +11,7 @@ internal sealed record DataChanges(string Source, IReadOnlyList<TableChanges> Ta
     /// <summary>Compares the tables that both snapshots have read completely, or that one of them lacks.</summary>
     public static DataChanges Find(string source, DataSnapshot before, DataSnapshot after)
     {
-        var names = before.Tables.Keys.Union(after.Tables.Keys).Except(before.Unread).Except(after.Unread);
+        var names = before.Tables.Keys.Union(after.Tables.Keys).Except(before.Unread.Keys).Except(after.Unread.Keys);
         var pairs = names.Select(name => (Before: before.Tables.GetValueOrDefault(name), After: after.Tables.GetValueOrDefault(name)));
         var tables = new List<TableChanges>();
         foreach (var namesakes in pairs.GroupBy(pair => (pair.After ?? pair.Before)!.Name))
@@ -31,7 +31,7 @@ internal sealed record DataChanges(string Source, IReadOnlyList<TableChanges> Ta
         }
 
         tables.Sort((one, other) => string.CompareOrdinal(one.Name, other.Name));
-        return new DataChanges(source, tables, [.. after.Gaps.Union(before.Gaps)]);
+        return new DataChanges(source, tables, [.. after.AllGaps.Union(before.AllGaps)]);
     }
 
     private static List<ChangedRow> ListRows(RecordTable? before, RecordTable? after)

@@ -1,5 +1,3 @@
-using System.Globalization;
-using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.FailureData;
@@ -7,83 +5,43 @@ namespace Armadillo.Testing.FailureData;
 /// <summary>The tables of a server or an isolated resource at one moment, as far as they can be read within fixed limits.</summary>
 internal sealed class DataSnapshot
 {
-    public const int MaxRowsPerTable = 250_000;
-
-    /// <summary>Larger tables are read last, so that they cannot use up the time of the others.</summary>
-    private const int MaxRowsOfSmallTable = 20_000;
-
-    private const long MaxCharacters = 100_000_000;
-
-    private long _characterCount;
-
-    /// <summary>The time for one snapshot, before it is scaled.</summary>
-    public static TimeSpan ReadTimeout { get; } = TimeSpan.FromSeconds(10);
+    /// <summary>A larger snapshot is not kept from one test to the next.</summary>
+    private const long MaxKeptCharacters = 32_000_000;
 
     /// <summary>The tables that were read completely, by their qualified names.</summary>
-    public Dictionary<string, RecordTable> Tables { get; } = [];
+    public Dictionary<string, RecordTable> Tables { get; init; } = [];
 
-    /// <summary>The qualified names of the other tables.</summary>
-    public HashSet<string> Unread { get; } = [];
+    /// <summary>The other tables, by their qualified names.</summary>
+    public Dictionary<string, UnreadTable> Unread { get; init; } = [];
 
-    /// <summary>What is missing, each with its reason.</summary>
-    public List<string> Gaps { get; } = [];
+    /// <summary>What else is missing, each with its reason.</summary>
+    public List<string> Gaps { get; init; } = [];
 
-    /// <exception cref="TimeoutException">Not even the small tables could be read in time.</exception>
-    public static async Task<DataSnapshot> ReadAsync(RecordReader reader, Deadline deadline)
+    public IEnumerable<string> AllGaps => Gaps.Concat(Unread.Values.Select(table => table.Gap));
+
+    /// <summary>The names of the tables that were read, in lower case.</summary>
+    public IEnumerable<string> Names => Tables.Values.Select(table => table.LowerName);
+
+    public bool CanBeKept => Tables.Values.Sum(table => table.Records.Sum(record => (long)record.Length)) <= MaxKeptCharacters;
+
+    /// <summary>Returns the tables with some names, which are in lower case.</summary>
+    public DataSnapshot Select(Func<string, bool> isWanted) => new()
     {
-        var snapshot = new DataSnapshot();
-        var large = await snapshot.ReadTablesAsync(reader, wanted: null, MaxRowsOfSmallTable, deadline).ConfigureAwait(false);
-        if (large.Count > 0)
-        {
-            await snapshot.ReadLargeTablesAsync(reader, large, deadline).ConfigureAwait(false);
-        }
+        Tables = Tables.Where(entry => isWanted(entry.Value.LowerName)).ToDictionary(),
+        Unread = Unread.Where(entry => isWanted(entry.Value.LowerName)).ToDictionary(),
+        Gaps = [.. Gaps],
+    };
 
-        return snapshot;
-    }
-
-    private async Task ReadLargeTablesAsync(RecordReader reader, List<RecordTable> large, Deadline deadline)
+    /// <summary>Returns its tables and those of a newer snapshot, which take precedence.</summary>
+    public DataSnapshot Merge(DataSnapshot newer) => new()
     {
-        var limit = Math.Min(MaxRowsPerTable, reader.HighestLimit);
-        var reason = string.Create(CultureInfo.InvariantCulture, $"more than {limit:N0} rows");
-        try
-        {
-            var wanted = large.Select(table => table.Name.ToLowerInvariant()).ToHashSet();
-            large = await ReadTablesAsync(reader, wanted, limit, deadline).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is TimeoutException or InvalidDataException)
-        {
-            reason = "too much data to read";
-        }
-
-        Unread.UnionWith(large.Select(table => table.QualifiedName));
-        Gaps.AddRange(large.Select(table => $"{table.Name} ({reason})"));
-    }
-
-    /// <returns>The tables that have more rows than the limit.</returns>
-    private async Task<List<RecordTable>> ReadTablesAsync(RecordReader reader, HashSet<string>? wanted, int limit, Deadline deadline)
-    {
-        var records = new RecordSet(wanted)
-        {
-            MaxRecords = Math.Min(limit, reader.HighestLimit),
-            IsComparedAcrossReset = true,
-            OnRecord = Count,
-        };
-        await Callback.RunAsync("The read", token => reader.ReadAsync(records, token), deadline, CancellationToken.None)
-            .ConfigureAwait(false);
-        Gaps.AddRange(records.Gaps.Concat(records.Excluded.Order(StringComparer.Ordinal).Select(name => $"{name} (ExcludeFromReset)")));
-        foreach (var table in records.Tables.Values.Where(table => table.Records.Count <= records.MaxRecords))
-        {
-            Tables[table.QualifiedName] = table;
-        }
-
-        return [.. records.Tables.Values.Where(table => table.Records.Count > records.MaxRecords)];
-    }
-
-    private void Count(string record)
-    {
-        if (Interlocked.Add(ref _characterCount, record.Length) > MaxCharacters)
-        {
-            throw new InvalidDataException(FormattableString.Invariant($"The rows have over {MaxCharacters:N0} characters."));
-        }
-    }
+        Tables = newer.Tables.UnionBy(Tables, entry => entry.Key).ToDictionary(),
+        Unread = newer.Unread.UnionBy(Unread, entry => entry.Key).ToDictionary(),
+        Gaps = newer.Gaps,
+    };
 }
+
+/// <summary>A table that is too large to be compared.</summary>
+/// <param name="LowerName">Its name in lower case.</param>
+/// <param name="Gap">Its name and the reason, for the report.</param>
+internal sealed record UnreadTable(string LowerName, string Gap);

@@ -26,9 +26,12 @@ internal sealed class GeneratedFields
         }
     }
 
-    /// <summary>Removes the fields from the records of a snapshot, and notes that as a gap.</summary>
-    public void RemoveFrom(DataSnapshot snapshot)
+    public bool IsEmpty => _names.Count == 0;
+
+    /// <summary>Returns a snapshot whose records lack the fields, and that names them as gaps.</summary>
+    public DataSnapshot RemoveFrom(DataSnapshot snapshot)
     {
+        var result = snapshot.Select(static _ => true);
         foreach (var (name, fields) in _names)
         {
             if (!snapshot.Tables.TryGetValue(name, out var table))
@@ -36,18 +39,25 @@ internal sealed class GeneratedFields
                 continue;
             }
 
-            snapshot.Gaps.AddRange(fields.Select(field => $"{table.Name}.{field} (the migrations generate new values each time)"));
-            for (var index = 0; index < table.Records.Count; index++)
+            result.Gaps.AddRange(fields.Select(field => $"{table.Name}.{field} (the migrations generate new values each time)"));
+            var reduced = result.Tables[name] = new RecordTable(table.Name, name) { KeyFields = table.KeyFields };
+            foreach (var record in table.Records.Select(Parse))
             {
-                var record = Parse(table.Records[index]);
                 fields.ForEach(field => record.Remove(field));
-                table.Records[index] = record.ToJsonString();
+                reduced.Add(record.ToJsonString());
             }
         }
+
+        return result;
     }
 
     private static List<string> FindDifferentFields(RecordTable one, RecordTable other)
     {
+        if (one.Records.SequenceEqual(other.Records))
+        {
+            return [];
+        }
+
         var counts = new Dictionary<(string Field, string? Value), int>();
         foreach (var (table, step) in new[] { (one, 1), (other, -1) })
         {

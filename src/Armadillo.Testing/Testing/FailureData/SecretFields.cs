@@ -10,13 +10,44 @@ internal sealed partial class SecretFields(RecordTable table, IReadOnlyList<Fiel
     /// <summary>A longer text is no name of a setting or a key.</summary>
     private const int MaxNameLength = 200;
 
-    /// <summary>Whether the row has the form of a setting or a cache entry, and its table or its name is that of a secret.</summary>
-    private readonly bool _hasSecretValue = row.Any(field => IsValue(field.Name))
-        && (NamesSecret(table.Name) || row.Any(field => !IsValue(field.Name) && NamesSecret(field.Value ?? "")));
+    private static readonly HashSet<string> _countingWords =
+    [
+        "attempts", "balance", "budget", "cost", "count", "counter", "failures", "length", "limit", "quota", "resets", "retries", "total",
+        "tries", "usage", "version",
+    ];
 
-    /// <summary>A flag or a time only describes a secret, as in <c>password_changed_at</c>.</summary>
-    public bool IsSecret(string field, string value) =>
-        (NamesSecret(field) || (_hasSecretValue && IsValue(field))) && !FlagOrTime().IsMatch(value);
+    /// <summary>For a row that has the form of a setting or a cache entry: its names that are those of secrets.</summary>
+    private readonly List<string> _secretNames = row.Any(field => IsValue(field.Name))
+        ? [.. row.Where(field => !IsValue(field.Name)).Select(field => field.Value ?? "").Where(NamesSecret)]
+        : [];
+
+    /// <summary>A flag, a time or a count only describes a secret, as in <c>password_changed_at</c> or <c>total_tokens</c>.</summary>
+    public bool IsSecret(string field, string value)
+    {
+        if (FlagOrTime().IsMatch(value) || IsCount(field, value))
+        {
+            return false;
+        }
+
+        if (NamesSecret(field))
+        {
+            return true;
+        }
+
+        return IsValue(field) && (NamesSecret(table.Name) || !_secretNames.TrueForAll(name => IsCount(name, value)));
+    }
+
+    /// <summary>A PIN is a number too, so the last part of the name must say that it counts. An element of an array never does.</summary>
+    private static bool IsCount(string name, string value)
+    {
+        if (name.EndsWith(']') || !Number().IsMatch(value) || SecretNames.IsSecret(name))
+        {
+            return false;
+        }
+
+        var words = Word().Matches(name.Split('.', ':', '/')[^1]).Select(word => word.Value.ToLowerInvariant()).ToList();
+        return words.Contains("tokens") || (words is [.., var last] && _countingWords.Contains(last));
+    }
 
     private static bool IsValue(string field) => Word().Matches(field.Split('.', '[')[0]) is [.., var last]
         && last.Value.Equals("value", StringComparison.OrdinalIgnoreCase);
@@ -31,4 +62,7 @@ internal sealed partial class SecretFields(RecordTable table, IReadOnlyList<Fiel
 
     [GeneratedRegex(@"\A(true|false|[0-9]{4}-[0-9]{2}-[0-9]{2}([T ][0-9:.+Z-]+)?|)\z", RegexOptions.ExplicitCapture)]
     private static partial Regex FlagOrTime();
+
+    [GeneratedRegex(@"\A-?(0|[1-9][0-9]{0,11})(\.[0-9]+)?\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Number();
 }

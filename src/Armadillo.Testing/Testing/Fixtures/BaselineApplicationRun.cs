@@ -18,15 +18,14 @@ internal static class BaselineApplicationRun
     {
         var topology = testBed.Topology;
         var baseline = testBed.Services.GetRequiredService<BaselineStore>().Get(topology);
-        var startup = baseline.UseFixtureStartup();
-        testBed.HasBaselineApplication = true;
+        baseline.UseFixtureStartup();
         ApplicationHosts.NoteUse(topology.Activity.Key);
         var servers = new BaselineServers(topology, isSystem: testBed.Spec is SystemSpec);
         try
         {
             // On the thread pool, so that a startup that blocks does not hold up a crash report or the disposal of the fixture.
             await topology.CancelOnCrashAsync(
-                token => Task.Run(() => StartAndDisposeAsync(source, servers, startup, token), token), cancellationToken)
+                token => Task.Run(() => StartAndDisposeAsync(source, servers, token), token), cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
@@ -42,8 +41,7 @@ internal static class BaselineApplicationRun
         }
     }
 
-    private static async Task StartAndDisposeAsync(
-        ApplicationSource source, BaselineServers servers, FixtureStartup startup, CancellationToken cancellationToken)
+    private static async Task StartAndDisposeAsync(ApplicationSource source, BaselineServers servers, CancellationToken cancellationToken)
     {
         var topology = servers.Topology;
         if (await source.CreateAsync(servers, cancellationToken).ConfigureAwait(false) is not { } application)
@@ -59,7 +57,7 @@ internal static class BaselineApplicationRun
                 ConsoleLine.Write($"[{topology.Name}] {line}");
             }
 
-            startup.UnfinishedServices = await FindUnfinishedServicesAsync(services).ConfigureAwait(false);
+            await ThrowIfServiceFailedAsync(services).ConfigureAwait(false);
             if (application is IHost host)
             {
                 await host.StopAsync(cancellationToken).ConfigureAwait(false);
@@ -99,22 +97,14 @@ internal static class BaselineApplicationRun
         return WebApplicationFactories.Start(application);
     }
 
-    /// <summary>A service that is still running may be a poller, or a seed that waits for a timer. Only the user can tell.</summary>
-    private static async Task<List<string>> FindUnfinishedServicesAsync(IServiceProvider services)
+    private static async Task ThrowIfServiceFailedAsync(IServiceProvider services)
     {
-        var running = new List<string>();
         foreach (var service in services.GetServices<IHostedService>().OfType<BackgroundService>())
         {
             if (service.ExecuteTask is { IsFaulted: true } failed)
             {
                 await failed.ConfigureAwait(false);
             }
-            else if (service.ExecuteTask is { IsCompleted: false })
-            {
-                running.Add(service.GetType().Name);
-            }
         }
-
-        return running;
     }
 }

@@ -145,23 +145,27 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     private async Task RunStartAsync(bool needsOwnServers)
     {
         _isCallerStarting.Value = true;
+        var setUp = SetUpScope.Current;
         SetUpScope.Leave();
         var outcome = FixtureState.Failed;
         try
         {
             // A test may be the first to use the fixture, inside a transaction that migrations and seeds must not join.
             using var noTransaction = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
-            var testBed = await StartServersAsync(needsOwnServers).ConfigureAwait(false);
-            await CreateDataAsync(testBed).ConfigureAwait(false);
-            if (!testBed.Preparations.Serves(definition.Fixture))
+            var candidate = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers);
+            object? test = TestScope.Find(AssemblyRun);
+            var attempt = new StartAttempt(definition.Fixture.GetType(), candidate.Identity)
             {
-                await StartUnsharedAsync(testBed).ConfigureAwait(false);
-            }
-            else if (_hold is not null)
+                Test = test,
+                Caller = needsOwnServers ? test ?? (object?)setUp ?? AssemblyRun : test,
+            };
+            if (AssemblyRun?.FailedStarts.Find(attempt) is { } earlier)
             {
-                AssemblyRun!.SharedTestBeds.NoteReady(_hold);
+                await ((IAsyncDisposable)candidate.TestBed.Services).DisposeAsync().ConfigureAwait(false);
+                earlier.Throw();
             }
 
+            await AttemptStartAsync(attempt, candidate, needsOwnServers).ConfigureAwait(false);
             outcome = FixtureState.Running;
         }
         finally
@@ -176,21 +180,51 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         }
     }
 
-    private async Task<TestBed> StartServersAsync(bool needsOwnServers)
+    private async Task AttemptStartAsync(StartAttempt attempt, TestBedCandidate candidate, bool needsOwnServers)
     {
-        var (candidate, identity) = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers);
+        try
+        {
+            var testBed = await StartServersAsync(candidate, needsOwnServers).ConfigureAwait(false);
+            attempt.HasServers = true;
+            await CreateDataAsync(testBed).ConfigureAwait(false);
+            if (!testBed.Preparations.Serves(definition.Fixture))
+            {
+                await StartUnsharedAsync(testBed).ConfigureAwait(false);
+            }
+            else if (_hold is not null)
+            {
+                AssemblyRun!.SharedTestBeds.NoteReady(_hold);
+            }
+
+            AssemblyRun?.FailedStarts.NoteStarted(attempt);
+        }
+        catch (Exception e) when (!_stopping.IsCancellationRequested)
+        {
+            AssemblyRun?.FailedStarts.NoteFailed(attempt, e);
+            throw;
+        }
+    }
+
+    private async Task<TestBed> StartServersAsync(TestBedCandidate candidate, bool needsOwnServers)
+    {
         if (AssemblyRun is null)
         {
-            CheckWithoutAdapter(candidate.Options);
+            CheckWithoutAdapter(candidate.TestBed.Options);
         }
-        else if (identity is not null)
+        else if (candidate.MayBeShared)
         {
-            _hold = await TryTakeAsync(AssemblyRun, candidate, identity).ConfigureAwait(false);
-            return _hold?.TestBed ?? await StartServersAsync(needsOwnServers).ConfigureAwait(false);
+            _hold = await TryTakeAsync(AssemblyRun, candidate.TestBed, candidate.Identity.Value).ConfigureAwait(false);
+            if (_hold is not null)
+            {
+                return _hold.TestBed;
+            }
+
+            var next = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers);
+            return await StartServersAsync(next, needsOwnServers).ConfigureAwait(false);
         }
 
-        await candidate.StartOrDisposeAsync(_stopping.Token).ConfigureAwait(false);
-        return candidate;
+        await candidate.TestBed.StartOrDisposeAsync(_stopping.Token).ConfigureAwait(false);
+        return candidate.TestBed;
     }
 
     /// <returns>Null when the topology that the pool has chosen was of no use, and is gone.</returns>
@@ -230,7 +264,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         AssemblyRun!.WriteProgress($"[{shared.Topology.Name}] not shared: {definition.Name}.OnStartedAsync changes the fixture itself");
         Volatile.Write(ref _testBed, null);
         await AssemblyRun.SharedTestBeds.ReturnAsync(Interlocked.Exchange(ref _hold, null)!).ConfigureAwait(false);
-        var (testBed, _) = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers: true);
+        var testBed = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers: true).TestBed;
         await testBed.StartOrDisposeAsync(_stopping.Token).ConfigureAwait(false);
         await CreateDataAsync(testBed).ConfigureAwait(false);
     }

@@ -40,15 +40,16 @@ internal sealed record FixtureDefinition
     public string Name => Fixture.GetType().Name;
 }
 
+/// <summary>The test bed of a fixture before its start.</summary>
+/// <param name="TestBed">The services and the spec.</param>
+/// <param name="Identity">Describes the fixture, for the comparison with others.</param>
+/// <param name="MayBeShared">Whether an equal fixture may get the same topology.</param>
+internal sealed record TestBedCandidate(TestBed TestBed, Lazy<FixtureIdentity> Identity, bool MayBeShared);
+
 /// <summary>Builds the service container and the spec of a fixture. Nothing is started yet.</summary>
 internal static class TestBedFactory
 {
-    /// <param name="definition">The fixture.</param>
-    /// <param name="assemblyRun">Its run; null without an adapter.</param>
-    /// <param name="needsOwnServers">Whether equal fixtures must not share the servers by default.</param>
-    /// <returns>The test bed, and what decides with whom it is shared; null when it is not shared.</returns>
-    public static (TestBed TestBed, FixtureIdentity? Identity) Create(
-        FixtureDefinition definition, AssemblyRun? assemblyRun, bool needsOwnServers)
+    public static TestBedCandidate Create(FixtureDefinition definition, AssemblyRun? assemblyRun, bool needsOwnServers)
     {
         var collection = new ServiceCollection().AddArmadillo();
         definition.AddDefaultServices(collection);
@@ -101,39 +102,44 @@ internal static class TestBedFactory
             var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
             {
                 Summary = assemblyRun?.TimeSummary,
+                WarnOnce = assemblyRun is null ? null : assemblyRun.WarnOnce,
                 OnStarted = FailurePointOwnership.ApplyToRequestPoints,
             };
             ApplyAssumptions(testBed, assemblyRun);
-            if (definition.Fixture is IFixtureWrapper { Wrapped: WrappedFixture wrapped, Owners.Claim: not null } && !options.SharesData
-                && FindConfiguredSharing(services, fallback: TopologySharing.EqualSpecs) == TopologySharing.EqualSpecs)
-            {
-                return (testBed, wrapped.Identify(definition.Fixture, testBed, registrations));
-            }
-
-            var application = definition.GetBaselineApplication()?.Code;
-            var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);
-            var isHandedOver = needsOwnServers && isSelfContained && options is { Sharing: TopologySharing.Fixture, SharesData: false }
-                && definition is { SharesEqualServers: true, CreatesData: false };
-            var mayBeShared = options.Sharing == TopologySharing.EqualSpecs || isHandedOver;
-            if (assemblyRun is null || !mayBeShared || definition.Fixture is IFixtureWrapper)
-            {
-                return (testBed, null);
-            }
-
-            var identity = new FixtureIdentity(definition.Fixture, testBed, registrations, definition.CreatesData, IsReset)
-            {
-                IsHandedOver = isHandedOver,
-                BaselineApplication = isSelfContained ? application!.Method : application,
-            };
-            return (testBed, isHandedOver && identity.ExcludesFromReset ? null : identity);
-
-            bool IsReset() => services.GetRequiredService<BaselineStore>().Resets(spec.ToTopologySpec());
+            return CreateCandidate(definition, testBed, registrations, needsOwnServers);
         }
         catch
         {
             services.Dispose();
             throw;
         }
+    }
+
+    private static TestBedCandidate CreateCandidate(
+        FixtureDefinition definition, TestBed testBed, ServiceRegistrations registrations, bool needsOwnServers)
+    {
+        var fixture = definition.Fixture;
+        var options = testBed.Options;
+        if (fixture is IFixtureWrapper { Wrapped: WrappedFixture wrapped })
+        {
+            var isPooled = fixture.Owners.Claim is not null && !options.SharesData
+                && FindConfiguredSharing(testBed.Services, fallback: TopologySharing.EqualSpecs) == TopologySharing.EqualSpecs;
+            return new TestBedCandidate(testBed, new(() => wrapped.Identify(fixture, testBed, registrations)), isPooled);
+        }
+
+        var application = definition.GetBaselineApplication()?.Code;
+        var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);
+        var isHandedOver = needsOwnServers && isSelfContained && options is { Sharing: TopologySharing.Fixture, SharesData: false }
+            && definition is { SharesEqualServers: true, CreatesData: false };
+        var identity = new Lazy<FixtureIdentity>(() => new(fixture, testBed, registrations, definition.CreatesData, IsReset)
+        {
+            IsHandedOver = isHandedOver,
+            BaselineApplication = isSelfContained ? application!.Method : application,
+        });
+        var mayBeShared = isHandedOver ? !identity.Value.ExcludesFromReset : options.Sharing == TopologySharing.EqualSpecs;
+        return new TestBedCandidate(testBed, identity, mayBeShared && fixture is not IFixtureWrapper);
+
+        bool IsReset() => testBed.Services.GetRequiredService<BaselineStore>().Resets(testBed.Spec.ToTopologySpec());
     }
 
     private static void ApplyAssumptions(TestBed testBed, AssemblyRun? assemblyRun)

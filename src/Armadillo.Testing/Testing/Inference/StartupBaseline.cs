@@ -59,9 +59,6 @@ internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
 
     public IStartupPolicy CopyFor(TopologyBaseline other) => new StartupBaseline(other);
 
-    public IEnumerable<string> ExplainFailure(IEnumerable<Exception> exceptions) =>
-        [$"a test finds no schema before it starts its application. {StartupAdvice.Replacement}"];
-
     public void Dispose() => _watch.Dispose();
 
     public async Task SetOwnerAsync(StartupOwner? owner)

@@ -3,20 +3,15 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Kits;
 
 /// <summary>What a kit recommends when its server reports an error.</summary>
-/// <param name="Text">A part of the server's message.</param>
-/// <param name="Advice">The sentence that says what to change.</param>
-internal sealed record KitAdvice(string Text, string Advice)
+/// <param name="Explain">Gets the text of a failure, and returns the advice on it; null for none.</param>
+internal sealed record KitAdvice(Func<string, string?> Explain)
 {
-    /// <summary>Returns the advice of all kits on an exception and on those that have caused it.</summary>
-    public static List<string> Find(IServiceProvider services, Exception failure)
-    {
-        var description = failure.ToString();
-        return Find(services, text => description.Contains(text, StringComparison.Ordinal));
-    }
+    /// <summary>Returns the first advice on an exception and on those that have caused it, if there is any.</summary>
+    public static IEnumerable<string> Find(IServiceProvider services, Exception failure) => Find(services, failure.ToString());
 
-    /// <summary>Returns the advice of all kits on the texts that have occurred.</summary>
-    public static List<string> Find(IServiceProvider services, Func<string, bool> hasOccurred) =>
-        [.. services.GetServices<KitAdvice>().Where(advice => hasOccurred(advice.Text)).Select(advice => advice.Advice).Distinct()];
+    /// <summary>Returns the first advice on the text of a failure, if there is any.</summary>
+    public static IEnumerable<string> Find(IServiceProvider services, string failure) =>
+        services.GetServices<KitAdvice>().Select(advice => advice.Explain(failure)).OfType<string>().Take(1);
 }
 
 /// <summary>Finds what a kit has to say about the state of each of its servers before a test.</summary>

@@ -67,13 +67,27 @@ public sealed class KitBuilder<TServer>
     }
 
     /// <summary>Adds a hint to a test, or to the start of an application, that has failed with an error of the server.</summary>
-    /// <param name="text">A part of the error, in the exception or in the server's log.</param>
+    /// <param name="text">A part of the error, in the exception, or in the server's log if the test has failed with status 500.</param>
     /// <param name="advice">A sentence that says what to change.</param>
     public KitBuilder<TServer> WithAdvice(string text, string advice)
     {
         ArgumentException.ThrowIfNullOrEmpty(text);
         ArgumentException.ThrowIfNullOrEmpty(advice);
-        _services.AddSingleton(new KitAdvice(text, advice));
+        _services.AddSingleton(new KitAdvice(failure => failure.Contains(text, StringComparison.Ordinal) ? advice : null));
+        return this;
+    }
+
+    /// <summary>Adds a hint like <see cref="WithAdvice"/> does, where it depends on the server.</summary>
+    /// <param name="explain">
+    /// Gets a server and the text of a failure. Returns what the kit has seen and the remedy that cures the failure, or else
+    /// <see langword="null"/>.
+    /// </param>
+    /// <returns>This builder.</returns>
+    public KitBuilder<TServer> WithFailureHint(Func<TServer, string, string?> explain)
+    {
+        ArgumentNullException.ThrowIfNull(explain);
+        _services.AddSingleton(provider => new KitAdvice(failure => provider.GetRequiredService<KitServers<TServer>>().All
+            .Select(server => explain(server, failure)).FirstOrDefault(hint => hint is not null)));
         return this;
     }
 

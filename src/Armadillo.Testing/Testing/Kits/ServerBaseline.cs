@@ -63,8 +63,8 @@ public abstract class ServerBaseline
         "If it creates them late, wait for that where the application is started, so that they are part of the baseline.";
 
     /// <summary>
-    /// The tables in which the fast path has left rows out of order, and would not have with <see cref="RestoresRowOrder"/>. The output of
-    /// a failed test names them. Default: none.
+    /// The tables in which the fast path has left rows out of order, and would not have with <see cref="RestoresRowOrder"/>. A run with a
+    /// failed test names them. Default: none.
     /// </summary>
     public virtual IEnumerable<string> ReorderedTables => [];
 
@@ -109,6 +109,15 @@ public abstract class ServerBaseline
     /// <see cref="RestoreAsync"/> is never called, so the data directory need not be saved. Set before the capture.
     /// </summary>
     protected internal bool HasOnlyFastPath { get; internal set; }
+
+    /// <summary>Changes with each capture.</summary>
+    internal object CaptureId { get; private set; } = new();
+
+    /// <summary>What the last fast path has seen of a changed schema.</summary>
+    internal SchemaChange SchemaChange { get; set; }
+
+    /// <summary>Why the last fast path has ended connections of clients; null when it has ended none.</summary>
+    internal string? DisconnectionReason { get; set; }
 
     internal string StorageRoot => Path.Combine(GetStorageRoot(Topology), $"{SafeName.From(Instance.Name)}.{Generation}");
 
@@ -156,6 +165,15 @@ public abstract class ServerBaseline
     public virtual Task<bool?> HasChangedAsync(CancellationToken cancellationToken) => Task.FromResult<bool?>(null);
 
     /// <summary>
+    /// Finds the tables whose rows may differ from the baseline, so that the report of a failed test reads no others. Called before the
+    /// reset, which must still find every change, even if this call is cancelled.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <returns>The names that the kit's record reader gives them; <see langword="null"/> when unknown, which is the default.</returns>
+    public virtual Task<IReadOnlyCollection<string>?> FindWrittenTablesAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyCollection<string>?>(null);
+
+    /// <summary>
     /// Returns a number that changes whenever a client writes, even in an open transaction, and stays the same when clients only read.
     /// It shows whether the work behind a static flag has written. Called between the requests of a class set-up, so it must be quick.
     /// </summary>
@@ -188,7 +206,11 @@ public abstract class ServerBaseline
     /// <summary>Returns the directory with the baselines of all servers of a topology.</summary>
     internal static string GetStorageRoot(Topology topology) => Path.Combine(topology.Workspace.Directory, ".baselines");
 
-    internal void BeginCapture() => _hosts = [.. ApplicationHosts.Alive];
+    internal void BeginCapture()
+    {
+        _hosts = [.. ApplicationHosts.Alive];
+        CaptureId = new object();
+    }
 
     internal void AddHost(ApplicationHost host) => _hosts = [.. _hosts.Where(other => other.IsAlive), host];
 
@@ -279,6 +301,18 @@ public abstract class ServerBaseline
         }
     }
 
+    /// <summary>Does what <see cref="Note"/> does, for connections that were ended. A later test that uses one of them is told.</summary>
+    /// <param name="text">What the reset has done, for example <c>a transaction that the test left open was rolled back</c>.</param>
+    protected void NoteDisconnection(string text)
+    {
+        Note(text);
+        DisconnectionReason = text;
+    }
+
+    /// <summary>Reports that a changed schema is the reason for the slow path, so that the summary of the run can name a remedy.</summary>
+    /// <param name="hasNewTables">Whether the server has tables that the baseline lacks.</param>
+    protected void NoteSchemaChange(bool hasNewTables) => SchemaChange = hasNewTables ? SchemaChange.NewTables : SchemaChange.Other;
+
     /// <summary>
     /// Reports what a part of the fast path was spent on. When resets take over a quarter of a run, its summary names the largest cost.
     /// </summary>
@@ -349,6 +383,13 @@ public abstract class ServerBaseline
     /// <summary>The replicas of a kit have the address of its server too.</summary>
     private bool IsApplication(Instance instance) =>
         Dependents.IsApplication(Topology, instance) && !Topology.Activity.IsKitServer(instance);
+}
+
+internal enum SchemaChange
+{
+    None,
+    NewTables,
+    Other,
 }
 
 /// <summary>A part of the time of a reset.</summary>

@@ -112,6 +112,11 @@ internal sealed class DbConnectionRecords(Func<DbConnection> createConnection) :
 
         target.SequenceField = columns.FirstOrDefault(column => column.IsAutoIncrement == true || column.IsIdentity == true)?.ColumnName;
         target.KeyFields = [.. columns.Where(column => column.IsKey == true).Select(column => column.ColumnName)];
+        if (target.KeyFields.Count == 0 && records.IsComparedAcrossReset)
+        {
+            target.KeyFields = [.. columns.Where(column => column.IsUnique == true).Select(column => column.ColumnName).Take(1)];
+        }
+
         var rows = await command.ExecuteReaderAsync(token).ConfigureAwait(false);
         await using var closesRows = rows.ConfigureAwait(false);
 

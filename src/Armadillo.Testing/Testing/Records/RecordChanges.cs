@@ -10,8 +10,16 @@ internal static class RecordChanges
     public static List<DifferentRecord> List(RecordTable? before, RecordTable? after, bool keepsNames = false)
     {
         var counts = new Dictionary<string, int>();
-        before?.Records.ForEach(record => counts[record] = counts.GetValueOrDefault(record) - 1);
-        after?.Records.ForEach(record => counts[record] = counts.GetValueOrDefault(record) + 1);
+        foreach (var record in before?.ExceptPartsOf(after) ?? [])
+        {
+            counts[record] = counts.GetValueOrDefault(record) - 1;
+        }
+
+        foreach (var record in after?.ExceptPartsOf(before) ?? [])
+        {
+            counts[record] = counts.GetValueOrDefault(record) + 1;
+        }
+
         var records = new List<DifferentRecord>();
         foreach (var (record, count) in counts)
         {

@@ -25,6 +25,12 @@ public sealed class RecordSet
 
     internal Dictionary<string, RecordTable> Tables { get; } = [];
 
+    /// <summary>The tables of an earlier read, whose unchanged parts need not be read again.</summary>
+    internal IReadOnlyDictionary<string, RecordTable>? Earlier { get; init; }
+
+    /// <summary>The names of tables that are not wanted in any case, in lower case.</summary>
+    internal HashSet<string> Skipped { get; init; } = [];
+
     internal HashSet<string> Gaps { get; } = [];
 
     /// <summary>The tables that were left out because the spec excludes them from the reset.</summary>
@@ -56,7 +62,8 @@ public sealed class RecordSet
     public bool Wants(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return _wanted?.Contains(name.ToLowerInvariant()) ?? true;
+        name = name.ToLowerInvariant();
+        return !Skipped.Contains(name) && (_wanted?.Contains(name) ?? true);
     }
 
     /// <summary>Returns a table, and adds it if it is new.</summary>
@@ -67,6 +74,7 @@ public sealed class RecordSet
         if (!Tables.TryGetValue(qualifiedName, out var table))
         {
             table = Tables[qualifiedName] = new RecordTable(name, qualifiedName) { OnRecord = OnRecord };
+            table.EarlierParts = Earlier?.GetValueOrDefault(qualifiedName)?.Parts;
         }
 
         return table;

@@ -30,12 +30,21 @@ public sealed class RecordTable
 
     internal string Name { get; }
 
+    /// <summary>The name by which a <see cref="RecordSet"/> wants it.</summary>
+    internal string LowerName => Name.ToLowerInvariant();
+
     internal string QualifiedName { get; }
 
     internal List<string> Records { get; } = [];
 
+    /// <summary>The records by the versions of their parts; empty unless the reader has added parts.</summary>
+    internal Dictionary<string, IReadOnlyList<string>> Parts { get; } = [];
+
+    /// <summary>The parts of an earlier read of this table; null when there was none.</summary>
+    internal Dictionary<string, IReadOnlyList<string>>? EarlierParts { get; set; }
+
     /// <inheritdoc cref="RecordSet.OnRecord"/>
-    internal Action<string>? OnRecord { get; init; }
+    internal Action<string>? OnRecord { get; set; }
 
     /// <summary>The qualified name of the table to which each field refers.</summary>
     internal Dictionary<string, string> References { get; } = [];
@@ -57,4 +66,42 @@ public sealed class RecordTable
     /// <param name="field">The field.</param>
     /// <param name="qualifiedName">The table to whose <see cref="SequenceField"/> it may refer.</param>
     public void AddReference(string field, string qualifiedName) => References[field] = qualifiedName;
+
+    /// <summary>Adds a part of the table, which later reads can reuse. A reader adds either parts or single records to a table.</summary>
+    /// <param name="version">A text that differs between the parts, and changes whenever one of the records does.</param>
+    /// <param name="records">The records, each a JSON object.</param>
+    public void AddPart(string version, IReadOnlyList<string> records)
+    {
+        ArgumentNullException.ThrowIfNull(records);
+        Parts.Add(version, records);
+        foreach (var record in records)
+        {
+            Add(record);
+        }
+    }
+
+    /// <summary>Adds a part from an earlier read of the table.</summary>
+    /// <param name="version">The version that the part has now.</param>
+    /// <returns>False if that version is unknown, so that the reader must read the part and call <see cref="AddPart"/>.</returns>
+    public bool TryReusePart(string version)
+    {
+        if (EarlierParts is null || !EarlierParts.TryGetValue(version, out var records))
+        {
+            return false;
+        }
+
+        AddPart(version, records);
+        return true;
+    }
+
+    /// <summary>Returns the records, without the parts that another state of the table has too.</summary>
+    internal IEnumerable<string> ExceptPartsOf(RecordTable? other)
+    {
+        if (Parts.Count == 0 || other is null)
+        {
+            return Records;
+        }
+
+        return Parts.Where(part => !other.Parts.ContainsKey(part.Key)).SelectMany(part => part.Value);
+    }
 }

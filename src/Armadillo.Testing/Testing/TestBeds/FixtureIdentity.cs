@@ -33,7 +33,7 @@ internal sealed class FixtureIdentity
         // The result of the registration counts, because it shows everything that had an influence: overrides, arguments, static state.
         _services = Fingerprint.OfObject("Services", new
         {
-            Options = candidate.Services.GetRequiredService<IOptions<ArmadilloOptions>>().Value,
+            Options = candidate.LibraryOptions,
             TestOptions = candidate.Options,
             Registrations = registrations.All.Where(service => !ConfiguresLibraryOptions(service)).Select(Describe).ToList(),
         });
@@ -82,12 +82,19 @@ internal sealed class FixtureIdentity
     public bool IsInPoolOf(FixtureIdentity other) =>
         Application is null && other.Application is null ? CanShareWith(other) : FixtureType == other.FixtureType;
 
+    /// <summary>Returns whether both fixtures start the same servers in the same way.</summary>
+    public bool HasServersOf(FixtureIdentity other) => _spec.Matches(other._spec) && _services.Matches(other._services);
+
+    /// <summary>Returns whether both fixtures run the same code with the same values when their servers have started.</summary>
+    public bool HasDataOf(FixtureIdentity other) => FixtureType == other.FixtureType
+        && Equals(BaselineApplication, other.BaselineApplication)
+        && AreEqual(Application, other.Application) && AreEqual(_data, other._data);
+
     /// <summary>Returns whether both fixtures can use one topology.</summary>
     /// <param name="other">A fixture that uses or has used the topology.</param>
     public bool CanShareWith(FixtureIdentity other)
     {
-        if (IsHandedOver != other.IsHandedOver || !Equals(BaselineApplication, other.BaselineApplication)
-            || !_spec.Matches(other._spec) || !_services.Matches(other._services))
+        if (IsHandedOver != other.IsHandedOver || !Equals(BaselineApplication, other.BaselineApplication) || !HasServersOf(other))
         {
             return false;
         }
@@ -97,15 +104,15 @@ internal sealed class FixtureIdentity
             return other.Application is not null && Application.Matches(other.Application);
         }
 
-        var hasSameData = _data is null || other._data is null ? _data == other._data : _data.Matches(other._data);
-
         // Without a reset, each class adds its data to that of the others, once.
-        return hasSameData || (FixtureType != other.FixtureType && !_isReset());
+        return AreEqual(_data, other._data) || (FixtureType != other.FixtureType && !_isReset());
     }
 
     /// <summary>Their results are compared instead, since the code that sets them often captures the whole fixture.</summary>
     public static bool ConfiguresLibraryOptions(ServiceDescriptor service) =>
         service.ServiceType == typeof(IConfigureOptions<ArmadilloOptions>) || service.ServiceType == typeof(IConfigureOptions<TestOptions>);
+
+    private static bool AreEqual(Fingerprint? one, Fingerprint? other) => one is null || other is null ? one == other : one.Matches(other);
 
     /// <summary>Tests expect an object in the container to be the one that their fixture holds, such as a fake clock.</summary>
     private static ByReference? FindHeldInstance(ServiceDescriptor service, object fixture)

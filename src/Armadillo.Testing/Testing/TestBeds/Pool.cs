@@ -1,3 +1,5 @@
+using Armadillo.Testing.Hints;
+
 namespace Armadillo.Testing.TestBeds;
 
 /// <summary>
@@ -182,7 +184,7 @@ internal sealed class Pool<TMember>(TimeProvider time, Func<long> availableMemor
         }
 
         warn($"[{model.FixtureName}] its test classes take turns, because {obstacle}");
-        return PoolGrowth.Describe(obstacle);
+        return TimeLoss.OfTurns(obstacle);
     }
 
     private bool IsStartDue(Wait wait, TMember model, List<TMember> members)

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.TestBeds;
@@ -37,15 +38,13 @@ internal static class PoolGrowth
     {
         if (members.Count >= model.Options.PoolSize)
         {
-            return new TimeLoss("its pool of topologies was full", $"Raise {Setting}.");
+            return TimeLoss.FullPool;
         }
 
         var starts = members.Count(member => member.Cost is null) + 1;
         if (availableMemory / starts < model.Topology.Instances.Count * model.Options.ReservedMemoryPerInstance)
         {
-            return new TimeLoss(
-                "there was no memory for another topology",
-                $"If its servers need less, lower Tests:{nameof(TestOptions.ReservedMemoryPerInstance)}.");
+            return TimeLoss.NoMemory;
         }
 
         return null;
@@ -56,25 +55,19 @@ internal static class PoolGrowth
     {
         if (testBed.SharesData)
         {
-            return new TimeLoss("some of them need the shared data to themselves", "Give those a fixture without TestsShareData.");
+            return TimeLoss.ExclusiveTests;
         }
 
         if (FindObstacle(testBed, isExclusive: false) is { } obstacle)
         {
-            return Describe(obstacle);
+            return TimeLoss.OfTurns(obstacle);
         }
 
         if (testBed.HasSeveralFixtures && testBed.Options.PoolSize is null or 1)
         {
-            return new TimeLoss(
-                "equal fixtures share one topology",
-                $"To give parallel classes a topology each, set {Setting}, as in ARMADILLO_TESTS__POOL_SIZE=8.");
+            return TimeLoss.OneTopology;
         }
 
-        return new TimeLoss(
-            "they use the same instance of the fixture",
-            $"With {Setting}, classes that each have an instance, as from IClassFixture, run in parallel.");
+        return TimeLoss.OneFixture;
     }
-
-    public static TimeLoss Describe(string obstacle) => new(obstacle, "Tests that ask only for an isolated resource run in parallel.");
 }

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.FailureData;
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.Idle;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Standby;
@@ -38,19 +40,23 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
     public FixturePreparations Preparations { get; } = new();
 
+    public KeptRows KeptRows { get; } = new();
+
+    public Disconnections Disconnections { get; } = new();
+
     public string FixtureName => fixture.Name;
 
     /// <summary>Collects the time that the run could have saved; null without an adapter.</summary>
     public TimeSummary? Summary { get; init; }
+
+    /// <summary>Shows a warning once in a run; null without an adapter.</summary>
+    public Action<string>? WarnOnce { get; init; }
 
     /// <summary>Gets each topology when it has started, before any code of the fixture does.</summary>
     public Action<Topology>? OnStarted { get; init; }
 
     /// <summary>Whether a pool has started it beside an equal one. Only the first leaves servers for the next run.</summary>
     public bool IsCopy { get; set; }
-
-    /// <summary>Whether the running application has started on what the start of another one had written.</summary>
-    public bool HasDataOfEarlierApplication { get; set; }
 
     /// <summary>Whether a second fixture has joined the one that has started it.</summary>
     public bool HasSeveralFixtures { get; set; }
@@ -62,6 +68,8 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     public bool CanBeReplaced => _replacementObstacle is null;
 
     public TestOptions Options { get; } = services.GetRequiredService<IOptions<TestOptions>>().Value;
+
+    public ArmadilloOptions LibraryOptions { get; } = services.GetRequiredService<IOptions<ArmadilloOptions>>().Value;
 
     /// <summary>Whether its tests share their data, so that no reset follows them.</summary>
     public bool SharesData => Options.SharesData;
@@ -84,9 +92,6 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
     /// <summary>Whether a fixture overrides <c>OnStartedAsync</c>, and so may have put something into the servers.</summary>
     public bool HasFixtureData { get; set; }
-
-    /// <summary>Whether a fixture has run an application for the baseline.</summary>
-    public bool HasBaselineApplication { get; set; }
 
     /// <summary>Whether its only fixture is being disposed. The stop then reports a crash, and no test comes after.</summary>
     public bool IsStopping { get; private set; }
@@ -224,7 +229,6 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Replaces the topology in the middle of the preparation of its only fixture, which then goes on.</summary>
     public async Task StartAgainAsync(CancellationToken cancellationToken)
     {
-        HasDataOfEarlierApplication = false;
         RecordIfUnclean(await StopAsync().ConfigureAwait(false));
         await StartAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -407,6 +411,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         finally
         {
             services.GetRequiredService<TopologyAccessor>().Set(null);
+            KeptRows.Clear();
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Hints;
 
 namespace Armadillo.Testing.TestBeds;
 
@@ -136,7 +137,7 @@ internal sealed class TimeSummary
         return string.Create(
             CultureInfo.InvariantCulture,
             $"[{fixture}] resets took {share:0}% of the run ({_resetTime.TotalSeconds:0.0} s), "
-            + $"{part:0.0} s of that because {loss.Cause}. {loss.Remedy}");
+            + $"{part:0.0} s of that because {loss}");
     }
 
     private static IEnumerable<(string Fixture, TimeLoss Loss, int Count, TimeSpan Time)> Add(
@@ -148,12 +149,5 @@ internal sealed class TimeSummary
         select (times.Key.Fixture, times.Key.Loss, times.Count(), time);
 
     private static string Format(string fixture, string what, TimeSpan time, TimeLoss loss) =>
-        string.Create(CultureInfo.InvariantCulture, $"[{fixture}] {what} ({time.TotalSeconds:0} s), because {loss.Cause}. {loss.Remedy}");
-}
-
-/// <summary>Why time was lost, and the sentence that says what to change.</summary>
-internal sealed record TimeLoss(string Cause, string Remedy)
-{
-    /// <summary>Whether no test causes it on purpose, so that it is worth a line however few of the resets it affects.</summary>
-    public bool IsAlwaysAvoidable { get; init; }
+        string.Create(CultureInfo.InvariantCulture, $"[{fixture}] {what} ({time.TotalSeconds:0} s), because {loss}");
 }

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Hints;
+
 namespace Armadillo.Testing.TestLifetime;
 
 /// <summary>The set-ups around a test, as its steps see them.</summary>
@@ -8,6 +10,9 @@ internal interface ITestSetUps
 
     /// <summary>Returns the step that checks which of their data the test starts with.</summary>
     TestStep CreateDataCheck(TopologyLease lease);
+
+    /// <summary>Returns the hint for a failed test that lacks the work of another set-up; null for any other.</summary>
+    Hint? Explain(TopologyLease lease, HintEvidence evidence);
 
     /// <summary>Returns the names of those whose failure points were set on servers that have been replaced.</summary>
     IEnumerable<string> ListWithLostPoints(TopologyLease lease);

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hints;
 
 namespace Armadillo.Testing.TestLifetime;
 
@@ -22,6 +23,25 @@ internal sealed class TestEnd(TestOutcome outcome, Exception? failure)
     public Problems Problems { get; } = new();
 
     public TestOutcome Outcome => Problems.All.Count > 0 ? TestOutcome.Failed : outcome;
+
+    /// <summary>Whether the exception of the test, or one of its problems, names the cause, so that a hint would be a second one.</summary>
+    public bool IsExplained
+    {
+        get => field || FailureChain.Any(e => e is IExplainedFailure { IsExplained: true } or InstanceCrashedException
+            || e.Message.Contains("\n  hint: ", StringComparison.Ordinal));
+        set;
+    }
+
+    /// <summary>The hint with the strongest evidence among those of all its topologies; null for none.</summary>
+    public Hint? Hint { get; private set; }
+
+    public void Offer(Hint? hint)
+    {
+        if (Hint is null || hint?.Kind < Hint.Kind)
+        {
+            Hint = hint;
+        }
+    }
 
     private static IEnumerable<Exception> GetChain(Exception? failure) => failure switch
     {

@@ -22,6 +22,7 @@ internal sealed class TopologyLease
         Run = run;
         IsShared = isShared;
         ChangedRows = new ChangedRows(this);
+        EndedConnections = new EndedConnections(this);
         Steps = TestSteps.Create(this);
     }
 
@@ -58,6 +59,8 @@ internal sealed class TopologyLease
 
     public ChangedRows ChangedRows { get; }
 
+    public EndedConnections EndedConnections { get; }
+
     /// <summary>False after a crash, or when a part of the cleanup has failed.</summary>
     public bool CanCleanUp => !_hasCleanupFailed && Crash is null;
 
@@ -83,6 +86,14 @@ internal sealed class TopologyLease
         line = Topology.Parts.Secrets.ApplyWithNewFiles(line);
         Topology.Events.Append(new Note(line));
         Run.WriteOutput($"[{Topology.Name}] {line}");
+    }
+
+    /// <summary>Adds a warning that belongs to no test to the timeline. The console shows it once in a run.</summary>
+    public void WarnOnce(string text)
+    {
+        text = Topology.HideSecrets(text);
+        Topology.Events.Append(new Note(text));
+        TestBed.WarnOnce?.Invoke($"[{Topology.Name}] warning: {text}");
     }
 
     /// <summary>Returns the servers to the state that they had when the lease began. The lease goes on.</summary>

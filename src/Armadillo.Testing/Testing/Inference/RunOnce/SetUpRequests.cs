@@ -82,7 +82,7 @@ internal sealed class SetUpRequests(SetUp setUp, OnceOnlyWork work) : ITracedReq
         var count = Interlocked.Increment(ref _countsOutsideOfWork);
         if (count == RequestsWorthAHint)
         {
-            setUp.Run.WarnOnce($"hint: the library checks each request of a large set-up for work that {guard.Name} guards, which takes "
+            setUp.Run.WarnOnce($"note: the library checks each request of a large set-up for work that {guard.Name} guards, which takes "
                 + "time. To save it, set Tests:ClassSetUps=PerClass or Tests:Inference=Off, and share data with OnceAsync.");
         }
 

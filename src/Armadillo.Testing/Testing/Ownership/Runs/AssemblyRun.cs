@@ -111,6 +111,8 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal SharedTestBeds SharedTestBeds { get; }
 
+    internal FailedStarts FailedStarts { get; } = new();
+
     internal ReusedApplications ReusedApplications { get; }
 
     /// <summary>Whether the settings of the run let pools grow. A fixture can also set that for itself.</summary>

@@ -25,7 +25,7 @@ internal sealed class RunSetUps(AssemblyRun run)
     public SetUp Create(SetUpDescription description, SetUp? parent)
     {
         MayHaveRunSetUp |= description.IsWholeRun;
-        var setUp = new SetUp(description.Name, parent, run) { HasCode = description.HasCode };
+        var setUp = new SetUp(description.Name, parent, run) { Code = [.. description.Methods, .. description.HolderTypes] };
         setUp.Observer = run.Observer.Observe(setUp, description);
         return setUp;
     }

@@ -49,7 +49,10 @@ internal sealed class SetUp
     public AssemblyRun Run { get; }
 
     /// <summary>Whether it has fixtures or one-time methods of the user.</summary>
-    public bool HasCode { get; init; }
+    public bool HasCode => Code.Count > 0;
+
+    /// <summary>Its methods and the types of its fixtures, as the test framework has declared them.</summary>
+    public HashSet<object> Code { get; init; } = [];
 
     public SetUpObserver Observer { get; set; } = new();
 

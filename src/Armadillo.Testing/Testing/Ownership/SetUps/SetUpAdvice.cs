@@ -1,46 +1,20 @@
-using Armadillo.Testing.TestBeds;
-
 namespace Armadillo.Testing.Ownership;
 
 /// <summary>What messages say when a test cannot start with exactly the data of its fixture and its class.</summary>
 internal static class SetUpAdvice
 {
     private const string Shared = $"Tests:{nameof(TestOptions.ClassSetUps)}={nameof(ClassSetUpMode.Shared)}";
-    private const string PerClass = $"Tests:{nameof(TestOptions.ClassSetUps)}={nameof(ClassSetUpMode.PerClass)}";
-    private const string ForAllClasses =
-        $"If the classes are meant to share that data, write it in the fixture's OnceAsync, Migrations or OnStartedAsync, or set {Shared}.";
-
     private const string ForEachTest = "Write that data in the set-up of each test, or in the fixture's OnStartedAsync.";
-
-    public static TimeLoss SlowSwitch { get; } = new(
-        "the set-ups of classes changed the schema",
-        $"Create it in the spec's Migrations or in the fixture's OnStartedAsync, or let the classes share it with {Shared}.")
-    {
-        IsAlwaysAvoidable = true,
-    };
-
-    public static TimeLoss FastSwitch { get; } = new(
-        "the data of one class's set-up was replaced by that of another", $"Let the classes share their data with {Shared}.");
-
-    public static string OnlyForItsTests(SetUp writer) =>
-        $"the set-up of {writer.Name} wrote to the servers, and only its own tests see that. {ForAllClasses}";
 
     public static string Inherited(SharedWork work) =>
         $"the test starts with what the set-up of {work.Writer.Owner.Name} wrote, because {work.Reason}";
 
-    public static string WronglyInherited(SharedWork work) =>
-        $"the class got what the set-up of {work.Writer.Owner.Name} wrote, because {work.Reason}. "
-        + $"If each class writes all of its own data, set {PerClass}.";
-
     public static string NotInherited(SharedWork work)
     {
-        if (work.Baseline.Topology != work.Writer.TestBed.Topology)
-        {
-            return Replaced(work.Writer.Owner);
-        }
-
-        return $"the class lacks what the set-up of {work.Writer.Owner.Name} wrote, although {work.Reason}. "
-            + $"It cannot be combined with the data of the other set-ups. {ForAllClasses}";
+        var cause = work.Baseline.Topology == work.Writer.TestBed.Topology
+            ? "that cannot be combined with the data of the other set-ups"
+            : "a fresh topology has replaced the one that had it";
+        return $"the class lacks what the set-up of {work.Writer.Owner.Name} wrote, although {work.Reason}: {cause}";
     }
 
     public static string CreatedBy(SetUp creator) =>

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Hints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -184,13 +186,16 @@ internal sealed class SetUpData(BaselineStore store)
     private static void CountTime(TestBed testBed, ResetReport report, TimeSpan time)
     {
         testBed.Summary?.CountReset(testBed.FixtureName, time);
-        if (report.WasSlow)
+        if (report.SlowReason is { } reason)
         {
-            testBed.Summary?.AddSlowReset(testBed.FixtureName, SetUpAdvice.SlowSwitch, time);
+            var loss = report.SchemaChange == SchemaChange.None
+                ? TimeLoss.OfSlowPath(testBed.Topology.HideSecrets($"a server was restored between two classes ({reason})"))
+                : TimeLoss.SchemaOfClass;
+            testBed.Summary?.AddSlowReset(testBed.FixtureName, loss, time);
         }
         else
         {
-            testBed.Summary?.AddCost(testBed.FixtureName, SetUpAdvice.FastSwitch, time);
+            testBed.Summary?.AddCost(testBed.FixtureName, TimeLoss.DataOfClass, time);
         }
     }
 
@@ -229,6 +234,7 @@ internal sealed class SetUpData(BaselineStore store)
             .CancelOnCrashAsync(token => baseline.Reset.RunAfterClassAsync(testBed.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
         CountTime(testBed, report, Stopwatch.GetElapsedTime(begin));
+        report.Disconnections.ForEach(action => testBed.Disconnections.Add($"the reset between two classes {action}"));
         AddNotes(report.Lines.ConvertAll(line => $"cleaned up after the set-up of another class: {line}"));
         if (report.FreshTopologyReason is { } reason)
         {

@@ -4,7 +4,7 @@ namespace Armadillo.Testing.Ownership;
 
 /// <summary>
 /// Checks which data of class set-ups a test starts with. Fails the test if the data of its own class is missing, and reports any data
-/// that the test gets from other classes. After a failed test, names the set-ups that may have caused the failure.
+/// that classes get from each other, once.
 /// </summary>
 internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : TestStep
 {
@@ -26,7 +26,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
 
         if (Data.CreatingClass is { } creator && !SetUps.Contains(creator))
         {
-            lease.Report(SetUpAdvice.CreatedBy(creator));
+            ReportOnce(SetUpAdvice.CreatedBy(creator));
             Suggest(creator, "a set-up has created their fixture", DeclarationAdvice.ForAssembly(lease.TestBed.FixtureName));
         }
 
@@ -43,7 +43,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
         _startingPoint = Data.FindStartingPoint(lease.Topology, test.SetUp);
         foreach (var work in _startingPoint.Inherited)
         {
-            lease.Report(SetUpAdvice.Inherited(work));
+            ReportOnce(SetUpAdvice.Inherited(work));
             Suggest(work.Writer.Owner, work.Reason, work.Declaration);
         }
 
@@ -54,7 +54,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
 
         foreach (var work in _startingPoint.Missing)
         {
-            lease.Report(SetUpAdvice.NotInherited(work));
+            ReportOnce(SetUpAdvice.NotInherited(work));
         }
 
         if (FindLostData() is { } lostData)
@@ -79,23 +79,25 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
     {
         if (end.Outcome == TestOutcome.Failed && !lease.SharesData)
         {
-            foreach (var cause in ListPossibleCauses())
+            foreach (var doubt in ListDoubts())
             {
-                lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {cause}");
-            }
-
-            if (lease.TestBed.HasDataOfEarlierApplication)
-            {
-                lease.Run.WriteOutput($"[{lease.Topology.Name}] note: the application started on the data of an earlier start, as after a "
-                    + "restart. With Tests:Sharing=Fixture, it starts on empty servers.");
+                lease.WarnOnce(doubt);
             }
         }
 
         return Task.CompletedTask;
     }
 
+    private void ReportOnce(string line)
+    {
+        if (Data.TryNoteWarning(line))
+        {
+            lease.Report(line);
+        }
+    }
+
     private void Suggest(SetUp writer, string reason, string declaration) => writer.Run.WarnOnce(
-        $"[{lease.Topology.Name}] hint: the library infers that classes share data, because {reason}. To declare it, {declaration}.");
+        $"[{lease.Topology.Name}] note: the library infers that classes share data, because {reason}. To declare it, {declaration}.");
 
     /// <summary>Returns why the servers lack the data that one of the test's set-ups wrote; null if no data is lost.</summary>
     private string? FindLostData()
@@ -139,9 +141,9 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
             throw SetUpAdvice.Refuse(data.Message);
         }
 
-        lease.Report(data.Message);
         if (Data.TryNoteWarning(data.Message))
         {
+            lease.Report(data.Message);
             data.Writer.Run.Warn($"[{lease.Topology.Name}] warning: {data.Message}");
         }
     }
@@ -150,11 +152,10 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
     private bool IsMixedStartup(SetUpLease.Save startup) =>
         startup is { FollowsOwnData: true, IsProven: true } && lease.SharedApplications?.FindsInAssembly(startup.Application!) is true;
 
-    private IEnumerable<string> ListPossibleCauses() =>
+    private IEnumerable<string> ListDoubts() =>
     [
         .. SetUpLeases.Select(own => own.Doubt).OfType<string>(),
         .. SetUps.Where(setUp => setUp.HasUsedEarlierTopology(lease.TestBed)).Select(SetUpAdvice.Replaced),
-        .. SetUpDoubts.ListPossibleCauses(lease.TestBed, test.SetUp, _startingPoint),
     ];
 
     private sealed record ForeignData(SetUp Writer, string Message);

@@ -1,8 +1,9 @@
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Ownership;
 
-/// <summary>Explains how the set-ups of other classes may have caused the failure of a test or of a set-up.</summary>
+/// <summary>Explains how the set-ups of other classes have caused the failure of a test or of a set-up.</summary>
 internal static class SetUpDoubts
 {
     /// <summary>Returns the other set-ups that have written something to these very servers which a class is not meant to get.</summary>
@@ -19,31 +20,41 @@ internal static class SetUpDoubts
             .Where(writer => writer.HasUnguardedWrites || !start.Inherited.Any(work => work.Writer == writer));
     }
 
-    public static IEnumerable<string> ListPossibleCauses(TestBed testBed, SetUp? setUp, StartingPoint start)
+    /// <summary>Returns the hint for a failed test that lacks the work of another set-up; null for any other.</summary>
+    public static Hint? Explain(TestBed testBed, SetUp? setUp, HintEvidence evidence)
     {
-        foreach (var work in start.Inherited)
+        var data = SetUpData.Of(testBed);
+        if (!data.IsInUse)
         {
-            yield return SetUpAdvice.WronglyInherited(work);
+            return null;
         }
 
-        foreach (var work in start.Missing)
+        var start = data.FindStartingPoint(testBed.Topology, setUp);
+        if (evidence.MissingObject is not { } name)
         {
-            yield return SetUpAdvice.NotInherited(work);
+            return FindMissingWork(testBed, setUp, start);
         }
 
-        // The first one is the most likely to have been meant for all, and one line is enough to name the setting.
-        if (FindOtherWriters(testBed, setUp, start).FirstOrDefault() is not { } first)
+        var creator = FindOtherWriters(testBed, setUp, start)
+            .FirstOrDefault(writer => evidence.WasUsed(name, writer.FirstRequestCount, writer.LastRequestCount));
+        return creator is null ? FindMissingWork(testBed, setUp, start) : Hint.ObjectOfOtherSetUp(name, creator.Owner.Name);
+    }
+
+    /// <summary>Returns the hint for a class whose set-up has left out work that it had done for another class.</summary>
+    public static Hint? FindMissingWork(TestBed testBed, SetUp? setUp, StartingPoint start)
+    {
+        if (start.Missing is [var work, ..])
         {
-            yield break;
+            return Hint.MissingWork(SetUpAdvice.NotInherited(work));
         }
 
-        if (first.LeakedServer is { } server)
+        if (setUp is not { HasCode: true } || setUp.Servers.Find(testBed)?.Baseline is not null || start.Inherited.Count > 0)
         {
-            yield return SetUpAdvice.Leaked(first.Owner, server);
+            return null;
         }
-        else if (start.Missing.Count == 0 && !start.Inherited.Any(work => work.Baseline == first.Baseline))
-        {
-            yield return SetUpAdvice.OnlyForItsTests(first.Owner);
-        }
+
+        var writer = FindOtherWriters(testBed, setUp, start)
+            .FirstOrDefault(other => other is { HasProvenWrites: true, LeakedServer: null } && other.Owner.Code.SetEquals(setUp.Code));
+        return writer is null ? null : Hint.SkippedSetUp(writer.Owner.Name, setUp.Name);
     }
 }

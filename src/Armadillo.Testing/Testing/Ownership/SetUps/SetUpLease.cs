@@ -46,6 +46,12 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
     /// <summary>For a set-up that cannot hold the servers: how often they had been entered when it last looked at them.</summary>
     public long EntryCount { get; set; }
 
+    /// <summary>How many requests the topology had received when the set-up began.</summary>
+    public long FirstRequestCount { get; private set; }
+
+    /// <summary>How many it had received when the changes were last saved.</summary>
+    public long LastRequestCount { get; private set; }
+
     /// <summary>Why the tests may lack what the set-up wrote, where nothing shows whether it wrote anything.</summary>
     public string? Doubt { get; set; }
 
@@ -95,6 +101,7 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
         if (Origin?.Topology != baseline.Topology)
         {
             Origin = baseline;
+            FirstRequestCount = baseline.Topology.Parts.Requests.Count;
             Start = data.FindStartingPoint(baseline.Topology, owner);
         }
 
@@ -151,6 +158,7 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
             LeakedServer = leaks.Find(change => change.IsProven)?.Server.Instance,
         };
         _saves = [.. _saves, save];
+        LastRequestCount = before.Topology.Parts.Requests.Count;
         testBed.HasClassData |= save.LeakedServer is not null;
     }
 

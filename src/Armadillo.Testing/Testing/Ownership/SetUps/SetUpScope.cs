@@ -311,9 +311,9 @@ public sealed class SetUpScope
                 continue;
             }
 
-            foreach (var cause in SetUpDoubts.ListPossibleCauses(testBed, SetUp, lease.Start))
+            if (SetUpDoubts.FindMissingWork(testBed, SetUp, lease.Start) is { } hint)
             {
-                Run.Warn($"[{testBed.Topology.Name}] no test of {SetUp.Name} ran. If its set-up failed, a possible cause is that {cause}");
+                Run.Warn($"[{testBed.Topology.Name}] warning: no test of {SetUp.Name} ran, and {hint.Text}");
             }
         }
     }

@@ -239,7 +239,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         await SaveAsync(lease).ConfigureAwait(false);
         lease.IsOpen = false;
         lease.Doubt = SetUpAdvice.Stalled(owner);
-        owner.Run.Warn($"[{lease.TestBed.Topology.Name}] warning: {lease.Doubt}");
+        owner.Run.WarnOnce($"[{lease.TestBed.Topology.Name}] warning: {lease.Doubt}");
         _holds.Leave(lease.TestBed);
     }
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
@@ -48,6 +49,9 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, ISharedApplicat
     public TopologyLease? Find(TestBed testBed) => All.FirstOrDefault(lease => lease.TestBed == testBed);
 
     public TestStep CreateDataCheck(TopologyLease lease) => new SetUpDataCheck(lease, this);
+
+    public Hint? Explain(TopologyLease lease, HintEvidence evidence) =>
+        lease.SharesData || lease.IsIsolated ? null : SetUpDoubts.Explain(lease.TestBed, SetUp, evidence);
 
     public IEnumerable<string> ListWithLostPoints(TopologyLease lease) =>
         from setUp in SetUp?.Chain ?? []

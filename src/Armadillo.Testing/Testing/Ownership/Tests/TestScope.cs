@@ -171,6 +171,7 @@ public sealed class TestScope
 
         ReportAttempts();
         var end = new TestEnd(outcome, failure);
+        _assemblyRun.FailedStarts.EndTest(this, outcome == TestOutcome.Failed ? end.FailureChain : []);
         var points = _failurePoints.Set.Points;
         await _failurePoints.Set.RemoveAsync(points, CancellationToken.None).ConfigureAwait(false);
         FailurePointResults.Report(points, end, _run);

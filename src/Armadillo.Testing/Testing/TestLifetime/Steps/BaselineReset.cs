@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Hints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
@@ -57,26 +59,6 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         }
     }
 
-    public override Task ExamineAsync(TestEnd end)
-    {
-        if (end.Outcome != TestOutcome.Failed || _baseline is null)
-        {
-            return Task.CompletedTask;
-        }
-
-        if (_baseline.Reset.ApplicationWarning is { } warning)
-        {
-            lease.Run.WriteOutput(lease.Topology.HideSecrets($"[{lease.Topology.Name}] possible cause, from an earlier reset: {warning}"));
-        }
-
-        foreach (var cause in _baseline.Startup.ExplainFailure(end.FailureChain).Concat(_baseline.Reset.DescribeReorderedTables()))
-        {
-            lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {cause}");
-        }
-
-        return Task.CompletedTask;
-    }
-
     public override async Task RestoreAsync(TestEnd end)
     {
         if (_baseline is not { } baseline)
@@ -123,7 +105,23 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         if (await baseline.Startup.EndTestAsync(hasFailed).ConfigureAwait(false) is { } refusal)
         {
             end.Problems.Add(refusal);
+            end.IsExplained = true;
         }
+    }
+
+    private static TimeLoss ExplainSlowReset(ResetReport report, TopologyBaseline baseline)
+    {
+        if (report.SchemaChange != SchemaChange.NewTables)
+        {
+            return TimeLoss.OfSlowPath(report.SlowReason!);
+        }
+
+        if (report.HasTestStartedApplication && baseline.Startup.Remedy is { } remedy)
+        {
+            return TimeLoss.OfStartup(remedy);
+        }
+
+        return TimeLoss.OfNewTables(report.SlowReason!);
     }
 
     private async Task CaptureAsync(TopologyBaseline baseline, CancellationToken cancellationToken)
@@ -133,7 +131,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
         if (!wasNeverIdle && lease.Topology.Activity.IsNeverIdle)
         {
-            Summary?.AddSlowStart(lease.TestBed.FixtureName, TimeLosses.NeverIdle, Stopwatch.GetElapsedTime(begin));
+            Summary?.AddSlowStart(lease.TestBed.FixtureName, TimeLoss.NeverIdle, Stopwatch.GetElapsedTime(begin));
         }
 
         lines.ForEach(lease.Report);
@@ -153,16 +151,16 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         Summary?.CountReset(fixture, time);
         if (report.WasSlow)
         {
-            Summary?.AddSlowReset(fixture, HideSecrets(TimeLosses.Explain(report, baseline)), time);
+            Summary?.AddSlowReset(fixture, HideSecrets(ExplainSlowReset(report, baseline)), time);
             return;
         }
 
         foreach (var cost in report.Costs)
         {
-            Summary?.AddCost(fixture, HideSecrets(TimeLosses.OfFastPath(cost.Cause)), cost.Time);
+            Summary?.AddCost(fixture, HideSecrets(TimeLoss.OfFastPath(cost.Cause)), cost.Time);
         }
 
-        Summary?.AddCost(fixture, TimeLosses.Restarts, time - report.FastPathTime);
+        Summary?.AddCost(fixture, TimeLoss.Restarts, time - report.FastPathTime);
 
         TimeLoss HideSecrets(TimeLoss loss) => loss with { Cause = lease.Topology.HideSecrets(loss.Cause) };
     }
@@ -174,6 +172,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
             .CancelOnCrashAsync(token => baseline.Reset.RunAsync(_runningInstances, lease.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
         CountTime(report, baseline, Stopwatch.GetElapsedTime(begin));
+        report.Disconnections.ForEach(action => lease.TestBed.Disconnections.Add($"the reset after {lease.Run.Test.DisplayName} {action}"));
         if (report.FreshTopologyReason is { } reason)
         {
             lease.TestBed.RequestReplacement(reason);

@@ -1,18 +1,19 @@
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailureData;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Records;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>
-/// Finds the rows that a failed test has changed. Nothing is read before a test, so one that passes pays nothing: a server is read before
-/// and after its reset, and an isolated resource is compared with a new one.
+/// Finds the rows that a failed test has changed. Nothing is read before a test, so one that passes pays nothing: the written tables of
+/// a server are read before and after its reset, and an isolated resource is compared with a new one.
 /// </summary>
 internal sealed class ChangedRows(TopologyLease lease)
 {
-    private readonly List<(string Server, RecordReader Reader, DataSnapshot Data)> _beforeReset = [];
+    private readonly Queue<ServerRead> _beforeReset = [];
 
     /// <summary>What the failure bundle shows.</summary>
     public List<BundleSection> Sections { get; } = [];
@@ -56,28 +57,24 @@ internal sealed class ChangedRows(TopologyLease lease)
 
     private async Task<DataChanges> CompareResourceAsync(string source, ITestResourceFactory factory, RecordReader reader)
     {
-        var after = await ReadAsync(reader).ConfigureAwait(false);
-        var before = reader.StartsEmpty ? new DataSnapshot() : await ReadNewResourceAsync(factory).ConfigureAwait(false);
-        var changes = DataChanges.Find(source, before, after);
-        if (changes.Tables.All(table => table.Rows.All(row => row.Change == RowChange.Added)))
+        if (reader.StartsEmpty)
         {
-            return changes;
+            var empty = new DataSnapshot();
+            return DataChanges.Find(source, empty, await ReadAsync(reader, empty).ConfigureAwait(false));
         }
 
-        // A seeded row differs. A second new resource shows whether the test or the seed is the cause.
-        var generated = new GeneratedFields(before, await ReadNewResourceAsync(factory).ConfigureAwait(false));
-        generated.RemoveFrom(before);
-        generated.RemoveFrom(after);
-        return DataChanges.Find(source, before, after);
+        var rows = lease.TestBed.KeptRows.Get(factory.Type, Topology, () => new ResourceRows(Topology.Parts.Services.Time));
+        return await rows.CompareAsync(source, seed => ReadAsync(reader, seed), seed => ReadNewResourceAsync(factory, seed))
+            .ConfigureAwait(false);
     }
 
-    private async Task<DataSnapshot> ReadNewResourceAsync(ITestResourceFactory factory)
+    private async Task<DataSnapshot> ReadNewResourceAsync(ITestResourceFactory factory, DataSnapshot counterpart)
     {
         using var limit = Deadline.After(lease.CleanupTimeout, Topology.Parts.Services.Time).CreateTokenSource(CancellationToken.None);
         var resource = await Topology.CancelOnCrashAsync(token => factory.CreateAsync(lease.Run, token), limit.Token).ConfigureAwait(false);
         try
         {
-            return await ReadAsync(CreateReader(factory, resource)!).ConfigureAwait(false);
+            return await ReadAsync(CreateReader(factory, resource)!, counterpart).ConfigureAwait(false);
         }
         finally
         {
@@ -97,15 +94,52 @@ internal sealed class ChangedRows(TopologyLease lease)
         var cleanedUp = ListServerReaders().Where(entry => reset.Contains(entry.Server) || entry.Reader.ResetGap is not null);
         foreach (var (server, reader) in cleanedUp)
         {
-            await TryAsync(server, async () => _beforeReset.Add((server, reader, await ReadAsync(reader).ConfigureAwait(false))))
-                .ConfigureAwait(false);
+            await TryAsync(server, () => ReadServerAsync(server, reader)).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReadServerAsync(string server, RecordReader reader)
+    {
+        // Only the reset of a kit is known to leave the same rows each time.
+        var rows = new BaselineRows();
+        HashSet<string>? written = null;
+        if (lease.Baseline?.KitServers.FirstOrDefault(kit => kit.Instance.Name == server) is { } baseline && reader.ResetGap is null)
+        {
+            rows = lease.TestBed.KeptRows.Get(server, baseline.CaptureId, static () => new BaselineRows());
+            written = await FindWrittenTablesAsync(baseline).ConfigureAwait(false);
+        }
+
+        var data = await ReadAsync(reader, rows.Known, written).ConfigureAwait(false);
+        _beforeReset.Enqueue(new ServerRead(server, reader, written, data, rows));
+    }
+
+    private async Task<HashSet<string>?> FindWrittenTablesAsync(ServerBaseline baseline)
+    {
+        // A startup that the test has added to the baseline may leave it again before the reset.
+        if (lease.TestBed.Options.BaselineAfterStartup)
+        {
+            lease.TestBed.KeptRows.Clear();
+            return null;
+        }
+
+        using var limit = CreateDeadline().CreateTokenSource(CancellationToken.None);
+        try
+        {
+            var names = await baseline.FindWrittenTablesAsync(limit.Token).ConfigureAwait(false);
+            return names?.Select(name => name.ToLowerInvariant()).ToHashSet();
+        }
+        catch (Exception e) when (e is not InstanceCrashedException)
+        {
+            // The test may have broken what the kit relies on. The read of all tables reports that if it matters.
+            return null;
         }
     }
 
     private async Task CompareServersAsync()
     {
-        foreach (var (server, reader, after) in _beforeReset)
+        while (_beforeReset.TryDequeue(out var read))
         {
+            var (server, reader, written, after, rows) = read;
             if (lease.TestBed.NeedsReplacement)
             {
                 Write($"the rows of {server} cannot be compared with the baseline, because the servers are replaced instead of reset");
@@ -114,8 +148,8 @@ internal sealed class ChangedRows(TopologyLease lease)
 
             await TryAsync(server, async () =>
             {
-                var changes = DataChanges.Find(server, before: await ReadAsync(reader).ConfigureAwait(false), after);
-                ReportServer(changes, reader.ResetGap);
+                var before = await rows.ReadAsync(reader, written, after, CreateDeadline()).ConfigureAwait(false);
+                ReportServer(DataChanges.Find(server, before, after), reader.ResetGap);
             }).ConfigureAwait(false);
         }
     }
@@ -149,8 +183,10 @@ internal sealed class ChangedRows(TopologyLease lease)
     private RecordReader? CreateReader(ITestResourceFactory factory, object resource) =>
         lease.TestBed.Services.GetServices<KitResourceReaders>().FirstOrDefault(readers => readers.Type == factory.Type)?.Create(resource);
 
-    private Task<DataSnapshot> ReadAsync(RecordReader reader) =>
-        DataSnapshot.ReadAsync(reader, Topology.Parts.Deadlines.After(DataSnapshot.ReadTimeout));
+    private Task<DataSnapshot> ReadAsync(RecordReader reader, DataSnapshot counterpart, HashSet<string>? wanted = null) =>
+        new SnapshotRead(reader, CreateDeadline()) { Counterpart = counterpart, Wanted = wanted }.RunAsync();
+
+    private Deadline CreateDeadline() => Topology.Parts.Deadlines.After(SnapshotRead.Timeout);
 
     /// <summary>The report must neither fail the cleanup nor use up its time.</summary>
     private async Task TryAsync(string source, Func<Task> workAsync)
@@ -170,6 +206,8 @@ internal sealed class ChangedRows(TopologyLease lease)
     }
 
     private void Write(string line) => lease.Run.WriteOutput(Topology.HideSecrets($"[{Topology.Name}] {line}"));
+
+    private sealed record ServerRead(string Server, RecordReader Reader, HashSet<string>? Written, DataSnapshot Data, BaselineRows Rows);
 
     private sealed class Step(ChangedRows rows, Func<Task> runAsync) : TestStep
     {

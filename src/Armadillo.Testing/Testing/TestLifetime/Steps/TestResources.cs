@@ -1,5 +1,3 @@
-using Armadillo.Testing.Baselines;
-
 namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Creates the isolated resources that the test class asks for, for example a database, and removes them afterwards.</summary>
@@ -20,16 +18,6 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
             lease.Resources.Add((factory, resource));
             arguments.AddResource(factory.Type, resource);
         }
-    }
-
-    public override Task ExamineAsync(TestEnd end)
-    {
-        if (end.Outcome == TestOutcome.Failed && lease.Resources.Count > 0 && lease.TestBed.HasBaselineApplication)
-        {
-            lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {StartupAdvice.IsolatedResource}");
-        }
-
-        return Task.CompletedTask;
     }
 
     public override async Task EndAsync(TestEnd end)

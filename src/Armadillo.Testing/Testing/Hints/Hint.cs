@@ -1,0 +1,67 @@
+namespace Armadillo.Testing.Hints;
+
+/// <summary>The causes that a hint can name, those with the strongest evidence first.</summary>
+internal enum HintKind
+{
+    ServerError,
+    EndedConnection,
+    UnpreparedResource,
+    OtherSetUp,
+    LostObject,
+    Startup,
+    RowOrder,
+    EarlierState,
+}
+
+/// <summary>
+/// A line for a failed test. It states something that the library has seen during or about that very test, and its remedy cures the
+/// failure. A test gets at most one, and a test that fails for a reason of its own gets none.
+/// </summary>
+internal sealed record Hint(HintKind Kind, string Text)
+{
+    private const string ShareWork = "To share that work, write await fixture.OnceAsync(\"name\", token => SeedAsync(token)) in each "
+        + "set-up that needs it.";
+
+    public static Hint RepeatedSeed { get; } = new(
+        HintKind.Startup,
+        "the application of this test failed to start with a duplicate key, and the baseline has the rows that the BaselineApplication "
+        + "seeded. Let the seed skip rows that exist.");
+
+    public static Hint EndedConnection(IEnumerable<string> causes) => new(
+        HintKind.EndedConnection,
+        $"this test has lost a connection, and {string.Join("; before that, ", causes)}. "
+        + "Open a new connection in each test, with the fixture's current connection string.");
+
+    public static Hint UnpreparedResource(string table) => new(
+        HintKind.UnpreparedResource,
+        $"{table} exists in the fixture's own database, but this test has an isolated one, which gets only the spec's Migrations. "
+        + "Create it there, or use the fixture's ConnectionString.");
+
+    public static Hint ObjectOfOtherSetUp(string name, string writer) => new(
+        HintKind.OtherSetUp, $"{name} existed during the set-up of {writer}, whose work only its own tests see. {ShareWork}");
+
+    public static Hint SkippedSetUp(string writer, string reader) => new(
+        HintKind.OtherSetUp,
+        $"the same set-up wrote to the servers for {writer} and wrote nothing for {reader}, which lacks that data. {ShareWork}");
+
+    public static Hint MissingWork(string description) => new(HintKind.OtherSetUp, $"{description}. {ShareWork}");
+
+    public static Hint LostObject(string name, string loss) => new(HintKind.LostObject, $"an earlier reset has removed {name}. {loss}");
+
+    public static Hint RowOrder(string table, string server) => new(
+        HintKind.RowOrder,
+        $"the order of the rows in {table} on {server} has changed in earlier tests, and this test has read them without sorting by "
+        + $"their key. {Limitations.RowOrderRemedy}");
+}
+
+/// <summary>
+/// What the library could not do, where nothing shows whether a test has suffered from it. A run that has failed tests shows each of these
+/// once, as a warning that belongs to no test.
+/// </summary>
+internal static class Limitations
+{
+    public const string RowOrderRemedy = $"Sort by a unique key, or set Tests:{nameof(TestOptions.RestoreRowOrder)} to true.";
+
+    public static string RowOrder(string table, string server) =>
+        $"the order of the rows in {table} on {server} has changed, which affects queries that do not sort them. {RowOrderRemedy}";
+}

@@ -1,0 +1,140 @@
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.FailureData;
+using Armadillo.Testing.Hints;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Logs;
+using Armadillo.Testing.Records;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.TestLifetime.Steps;
+
+/// <summary>Looks for the evidence of each <see cref="Hint"/>, and writes the one that a failed test gets. No other step does.</summary>
+internal sealed class FailureHint(TopologyLease lease) : TestStep
+{
+    private const int MaxLogBytes = 1 << 20;
+
+    private IReadOnlyList<(Instance Instance, LogMark Mark)> _logMarks = [];
+    private long _requestCount;
+    private string? _earlierState;
+    private Hint? _hint;
+
+    private Topology Topology => lease.Topology;
+
+    private IServiceProvider Services => lease.TestBed.Services;
+
+    public override async Task BeginAsync()
+    {
+        _logMarks = [.. Topology.Instances.Select(instance => (instance, instance.Log.Mark()))];
+        _requestCount = Topology.Parts.Requests.Count;
+        if (lease.IsShared || lease.SharesData)
+        {
+            return;
+        }
+
+        LibraryWork.EnterPolling();
+        foreach (var kit in Services.GetServices<KitStateHints>())
+        {
+            var states = await kit.FindAsync(lease.Run.CancellationToken).ConfigureAwait(false);
+            _earlierState ??= states.OfType<string>().FirstOrDefault();
+        }
+    }
+
+    public override async Task ExamineAsync(TestEnd end)
+    {
+        if (end is not { Outcome: TestOutcome.Failed, Failure: not null, IsExplained: false } || lease.Crash is not null)
+        {
+            return;
+        }
+
+        LibraryWork.EnterPolling();
+        var lines = _logMarks.SelectMany(log => log.Instance.Log.ReadOriginalSince(log.Mark, MaxLogBytes).Lines).Select(line => line.Text);
+        var evidence = new HintEvidence(end.FailureChain, string.Join('\n', lines), Topology.Parts.Requests.Requests, _requestCount);
+        _hint = FindServerError(evidence)
+            ?? lease.EndedConnections.Explain(evidence)
+            ?? await FindUnpreparedResourceAsync(evidence).ConfigureAwait(false)
+            ?? lease.SetUps?.Explain(lease, evidence)
+            ?? lease.Baseline?.Reset.Explain(evidence)
+            ?? lease.Baseline?.Startup.Explain(evidence)
+            ?? await FindUnsortedQueryAsync(evidence).ConfigureAwait(false)
+            ?? FindEarlierState(evidence);
+        end.Offer(_hint);
+    }
+
+    public override Task EndAsync(TestEnd end)
+    {
+        if (_hint is not null && ReferenceEquals(end.Hint, _hint) && !end.IsExplained)
+        {
+            lease.Run.WriteOutput(Topology.HideSecrets($"[{Topology.Name}] hint: {_hint.Text}"));
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private Hint? FindServerError(HintEvidence evidence)
+    {
+        var advice = KitAdvice.Find(Services, evidence.Errors).FirstOrDefault();
+        return advice is null ? null : new Hint(HintKind.ServerError, advice);
+    }
+
+    private async Task<Hint?> FindUnpreparedResourceAsync(HintEvidence evidence)
+    {
+        if (!lease.IsIsolated || !lease.TestBed.HasFixtureData || evidence.MissingObject is not { } name)
+        {
+            return null;
+        }
+
+        foreach (var (_, reader) in KitRecordReaders.CreateAll(Topology))
+        {
+            if (await FindTableAsync(reader, name).ConfigureAwait(false) is not null)
+            {
+                return Hint.UnpreparedResource(name);
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<Hint?> FindUnsortedQueryAsync(HintEvidence evidence)
+    {
+        foreach (var (server, table) in lease.Baseline?.Reset.ListReorderedTables() ?? [])
+        {
+            if (!evidence.SeesClientsOf(server))
+            {
+                lease.WarnOnce(Limitations.RowOrder(table, server));
+            }
+            else if (await HasUnsortedQueryAsync(evidence, server, table.Split('.')[^1]).ConfigureAwait(false))
+            {
+                return Hint.RowOrder(table, server);
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<bool> HasUnsortedQueryAsync(HintEvidence evidence, string server, string name)
+    {
+        var queries = evidence.Requests.Where(request => request.Instance == server && !request.HasFailed)
+            .Select(request => $"{request.Text} {request.Ending}").Where(sql => HintEvidence.Mentions(sql, name)).Distinct().ToList();
+        var reader = KitRecordReaders.CreateAll(Topology).FirstOrDefault(entry => entry.Server == server).Reader;
+        if (queries.Count == 0 || reader is null || await FindTableAsync(reader, name).ConfigureAwait(false) is not { } table)
+        {
+            return false;
+        }
+
+        return queries.Exists(sql => UnsortedQueries.DependsOnOrder(sql, name, table.KeyFields));
+    }
+
+    /// <summary>The data of earlier tests cannot matter to a test that has sent no request.</summary>
+    private Hint? FindEarlierState(HintEvidence evidence) =>
+        _earlierState is not null && evidence.Requests.Any() ? new Hint(HintKind.EarlierState, _earlierState) : null;
+
+    /// <summary>Returns the description of a table without its rows; null if it is missing or cannot be read.</summary>
+    private async Task<RecordTable?> FindTableAsync(RecordReader reader, string name)
+    {
+        var records = new RecordSet(new HashSet<string> { name.ToLowerInvariant() }) { MaxRecords = 0 };
+        var deadline = Topology.Parts.Deadlines.After(SnapshotRead.Timeout);
+        var read = Callback.RunAsync("The read", token => reader.ReadAsync(records, token), deadline, CancellationToken.None);
+        await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return read.IsCompletedSuccessfully ? records.Tables.Values.FirstOrDefault(table => table.Name == name) : null;
+    }
+}

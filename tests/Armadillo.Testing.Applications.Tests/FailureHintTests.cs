@@ -1,0 +1,237 @@
+using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Tests.Baselines;
+using MySqlConnector;
+using Npgsql;
+using static Armadillo.Testing.Applications.Tests.ShopDatabase;
+
+namespace Armadillo.Testing.Applications.Tests;
+
+/// <summary>Each hint appears alone, not for a failure that has another cause, and its remedy lets the same test pass.</summary>
+public sealed class FailureHintTests
+{
+    private const string Misspelled = "SELECT * FROM ordres";
+
+    [Fact]
+    public async Task A_test_that_runs_out_of_connections_passes_with_fewer_or_with_a_higher_limit()
+    {
+        await using var tests = CreateSeries(new PostgresSpec { Settings = { ["max_connections"] = "20" } });
+        await using var raised = CreateSeries(new PostgresSpec { Settings = { ["max_connections"] = "50" } });
+
+        AssertHint("run out of connections", await tests.RunFailingAsync(() => OpenAsync(tests.Fixture, disposesEach: false)));
+
+        await tests.RunAsync(() => OpenAsync(tests.Fixture, disposesEach: true));
+        await raised.RunAsync(() => OpenAsync(raised.Fixture, disposesEach: false));
+
+        static async Task OpenAsync(ShopDatabase shop, bool disposesEach)
+        {
+            var sources = Enumerable.Range(0, 25).Select(_ => NpgsqlDataSource.Create(shop.ConnectionString)).ToList();
+            try
+            {
+                foreach (var source in sources)
+                {
+                    await (await source.OpenConnectionAsync()).DisposeAsync();
+                    if (disposesEach)
+                    {
+                        await source.DisposeAsync();
+                    }
+                }
+            }
+            finally
+            {
+                sources.ForEach(source => source.Dispose());
+            }
+        }
+    }
+
+    [Fact]
+    public async Task An_error_that_only_the_log_shows_gets_its_advice_behind_status_500()
+    {
+        const string Create = "CREATE EXTENSION dblink";
+        await using var tests = CreateSeries(new PostgresSpec());
+        await using var cured = CreateSeries(new PostgresSpec { Superuser = true });
+
+        AssertHint("Set Superuser = true", await FailAsync("Expected: OK\nActual: InternalServerError"));
+        AssertNoHint(await FailAsync("Expected: 1\nActual: 2"));
+        await cured.RunAsync(() => cured.Fixture.RunAsync(Create));
+
+        Task<string> FailAsync(string message) => tests.RunFailingAsync(async () =>
+        {
+            // The server writes its log before it responds.
+            await Assert.ThrowsAsync<PostgresException>(() => tests.Fixture.RunAsync(Create));
+            Assert.Fail(message);
+        });
+    }
+
+    [Fact]
+    public async Task A_test_whose_connection_was_ended_learns_by_which_test_and_why()
+    {
+        await using var tests = CreateSeries(new PostgresSpec());
+        var shop = tests.Fixture;
+        await using var kept = new NpgsqlConnection($"{shop.ConnectionString};Pooling=false");
+        await using var query = new NpgsqlCommand("SELECT 1", kept);
+        await kept.OpenAsync();
+        await tests.RunAsync(() => shop.RunAsync(Orders));
+
+        const string Restart = "the reset after test 1 has restarted postgres, because the test changed the schema";
+        AssertHint(Restart, await tests.RunFailingAsync(query.ExecuteScalarAsync));
+        AssertHint(Restart, await tests.RunFailingAsync(query.ExecuteScalarAsync));
+
+        await kept.OpenAsync();
+        AssertNoHint(await tests.RunFailingAsync(async () =>
+        {
+            await shop["postgres"].KillAsync();
+            await query.ExecuteScalarAsync();
+        }));
+        await tests.RunAsync(async () =>
+        {
+            await kept.OpenAsync();
+            await using var forgotten = new NpgsqlCommand("BEGIN; SELECT txid_current()", kept);
+            await forgotten.ExecuteScalarAsync();
+        });
+        AssertHint("after test 5 has ended connections.*left open.*during test 4", await tests.RunFailingAsync(query.ExecuteScalarAsync));
+
+        AssertNoHint(await tests.RunFailingAsync(() => shop.RunAsync("SELECT pg_terminate_backend(pg_backend_pid())")));
+        AssertNoHint(await tests.RunFailingAsync(() => shop.RunAsync(Misspelled)));
+        await tests.RunAsync(() => shop.RunAsync(query.CommandText));
+    }
+
+    [Fact]
+    public async Task So_does_a_test_on_MariaDB()
+    {
+        await using var tests = CreateSeries(new MariaDbSpec());
+        await using var kept = new MySqlConnection($"{tests.Fixture.ConnectionString};Pooling=false");
+        await using var query = new MySqlCommand("SELECT 1", kept);
+        await kept.OpenAsync();
+        await tests.RunAsync(() => tests.Fixture.RunAsync(Orders));
+
+        AssertHint("after test 1 has restarted .*orders was created", await tests.RunFailingAsync(query.ExecuteScalarAsync));
+        await tests.RunAsync(() => tests.Fixture.RunAsync(query.CommandText));
+    }
+
+    [Fact]
+    public async Task A_table_that_a_running_application_has_lost_stays_with_KeepNewObjects()
+    {
+        await using var tests = CreateSeries(new PostgresSpec());
+        using var application = await tests.Fixture.StartApplicationAsync("SELECT 1");
+        await tests.RunAsync(() => tests.Fixture.RunAsync(Orders));
+
+        AssertHint("removed orders.*KeepNewObjects = true", await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Products)));
+        AssertNoHint(await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Misspelled)));
+
+        await using var cured = CreateSeries(new PostgresSpec { KeepNewObjects = true });
+        using var other = await cured.Fixture.StartApplicationAsync("SELECT 1");
+        await cured.RunAsync(() => cured.Fixture.RunAsync(Orders));
+        await cured.RunAsync(() => cured.Fixture.RunAsync(Products));
+    }
+
+    [Fact]
+    public async Task A_table_of_an_application_that_a_test_has_started_stays_with_a_BaselineApplication()
+    {
+        await using var tests = CreateSeries(new PostgresSpec());
+        await tests.RunAsync(async () => tests.Fixture.Shared = await tests.Fixture.StartApplicationAsync(Orders));
+        using var application = tests.Fixture.Shared;
+
+        AssertHint("removed orders.*BaselineApplication", await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Products)));
+
+        await using var cured = CreateWithApplication(Orders);
+        await cured.RunAsync(async () => cured.Fixture.Shared = await cured.Fixture.StartApplicationAsync(Orders));
+        using var other = cured.Fixture.Shared;
+        await cured.RunAsync(() => cured.Fixture.RunAsync(Products));
+    }
+
+    [Fact]
+    public async Task A_seed_that_fails_on_its_own_rows_passes_when_it_skips_them()
+    {
+        const string KeyedSeed = "CREATE TABLE IF NOT EXISTS roles (name text PRIMARY KEY); INSERT INTO roles VALUES ('admin')";
+        const string SkippingSeed = $"{KeyedSeed} ON CONFLICT DO NOTHING";
+        await using var tests = CreateWithApplication(KeyedSeed);
+
+        AssertHint("Let the seed skip rows", await tests.RunFailingAsync(() => tests.Fixture.RunApplicationAsync(KeyedSeed)));
+        AssertNoHint(await tests.RunFailingAsync(async () =>
+        {
+            await tests.Fixture.RunApplicationAsync(SkippingSeed);
+            await tests.Fixture.RunAsync(KeyedSeed);
+        }));
+        await tests.RunAsync(() => tests.Fixture.RunApplicationAsync(SkippingSeed));
+    }
+
+    [Fact]
+    public async Task A_table_that_an_isolated_database_lacks_is_found_in_the_main_one_or_with_a_migration()
+    {
+        await using var tests = CreateWithApplication(Orders);
+        await using var migrated = CreateSeries(new PostgresSpec { Migrations = [SqlMigration.FromSql(Orders)] });
+
+        AssertHint("orders exists in the fixture's own", await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Products)));
+        AssertNoHint(await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Misspelled)));
+
+        await tests.RunAsync(() => tests.Fixture.RunAsync(Products));
+        await using var database = await migrated.Fixture.GetServer<PostgresServer>().CreateDatabaseAsync();
+        await database.ExecuteAsync(Products);
+    }
+
+    [Fact]
+    public async Task The_work_of_another_set_up_is_shared_with_OnceAsync()
+    {
+        await using var tests = CreateSeries(new PostgresSpec { Migrations = [SqlMigration.FromSql(Orders)] });
+        var shop = tests.Fixture;
+        await SetUpAsync("First", "Seed", SeedAsync);
+        var skipped = await SetUpAsync("Second", "Seed", () => shop.RunAsync("SELECT 1"));
+        var unrelated = await SetUpAsync("Other", "Connect", () => shop.RunAsync("SELECT 1"));
+
+        AssertHint("for First and wrote nothing for Second.*OnceAsync", await skipped.RunFailingAsync(ExpectTeaAsync));
+        AssertHint("notes existed during the set-up of First.*OnceAsync", await unrelated.RunFailingAsync(ReadNotesAsync));
+        AssertNoHint(await unrelated.RunFailingAsync(ExpectTeaAsync));
+        AssertNoHint(await unrelated.RunFailingAsync(() => shop.RunAsync(Misspelled)));
+
+        foreach (var name in new[] { "FirstCured", "SecondCured" })
+        {
+            var cured = await SetUpAsync(name, "Declare", () => shop.OnceAsync("seed", _ => SeedAsync()));
+            await cured.RunAsync(ExpectTeaAsync);
+            await cured.RunAsync(ReadNotesAsync);
+        }
+
+        Task SeedAsync() => shop.RunAsync($"CREATE TABLE notes (); {Seed("tea")}");
+        Task ReadNotesAsync() => shop.RunAsync("SELECT count(*) FROM notes");
+        async Task ExpectTeaAsync() => Assert.Equal("tea", await shop.RunAsync(Products));
+
+        async Task<ClassSeries<ShopDatabase>> SetUpAsync(string name, string method, Func<Task> setUpAsync)
+        {
+            var series = new ClassSeries<ShopDatabase>(tests, name, method: method);
+            await series.SetUpAsync(setUpAsync);
+            return series;
+        }
+    }
+
+    [Theory]
+    [InlineData("CREATE TABLE IF NOT EXISTS notes ()", true)]
+    [InlineData("DROP TABLE orders", false)]
+    [InlineData("REFRESH MATERIALIZED VIEW stamp", false)]
+    public async Task The_summary_advises_a_migration_only_where_that_makes_the_reset_fast(string sql, bool isAdvised)
+    {
+        var schema = SqlMigration.FromSql($"{Orders}; CREATE MATERIALIZED VIEW stamp AS SELECT now()");
+        await using var tests = CreateSeries(new PostgresSpec { Migrations = [schema] });
+        await tests.RunAsync(() => tests.Fixture.RunAsync(sql));
+
+        tests.Run.TimeSummary.CountReset(nameof(ShopDatabase), TimeSpan.FromHours(1));
+        var line = Assert.Single(tests.Run.DescribeTime());
+        tests.Run.TimeSummary.CountTest(TimeSpan.FromDays(1));
+
+        Assert.Equal(isAdvised, line.Contains("in the spec's Migrations", StringComparison.Ordinal));
+        if (isAdvised)
+        {
+            await using var cured = CreateSeries(new PostgresSpec { Migrations = [schema, SqlMigration.FromSql(sql)] });
+            Assert.Equal("", await cured.RunAsync(() => cured.Fixture.RunAsync(sql)));
+        }
+    }
+
+    private static TestSeries<ShopDatabase> CreateSeries(ITopologySpec spec) => new(() => new(spec) { VerifyReset = false });
+
+    private static TestSeries<ShopDatabase> CreateWithApplication(string script) =>
+        new(() => new(new PostgresSpec()) { VerifyReset = false, BaselineApplication = db => CreateHost(db.ConnectionString, script) });
+
+    private static void AssertHint(string pattern, string output) =>
+        Assert.Matches(pattern, Assert.Single(output.Split('\n'), line => line.Contains("] hint: ", StringComparison.Ordinal)));
+
+    private static void AssertNoHint(string output) => Assert.DoesNotContain("] hint: ", output, StringComparison.Ordinal);
+}

@@ -15,13 +15,15 @@ public sealed class FailureHintTests
     [Fact]
     public async Task A_test_that_runs_out_of_connections_passes_with_fewer_or_with_a_higher_limit()
     {
-        await using var tests = CreateSeries(new PostgresSpec { Settings = { ["max_connections"] = "20" } });
-        await using var raised = CreateSeries(new PostgresSpec { Settings = { ["max_connections"] = "50" } });
+        await using var tests = CreateSeries(WithLimit("20"));
+        await using var raised = CreateSeries(WithLimit("50"));
 
         AssertHint("run out of connections", await tests.RunFailingAsync(() => OpenAsync(tests.Fixture, disposesEach: false)));
 
         await tests.RunAsync(() => OpenAsync(tests.Fixture, disposesEach: true));
         await raised.RunAsync(() => OpenAsync(raised.Fixture, disposesEach: false));
+
+        static PostgresSpec WithLimit(string limit) => new() { Settings = new Dictionary<string, string> { ["max_connections"] = limit } };
 
         static async Task OpenAsync(ShopDatabase shop, bool disposesEach)
         {

@@ -1,3 +1,5 @@
+using System.Collections;
+using System.Reflection;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
@@ -49,6 +51,20 @@ public sealed class FailedTestCostTests
         await takeLock.ExecuteNonQueryAsync();
 
         Assert.Contains("towns (2 removed)", await FailAsync(tests, "DELETE FROM towns"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Nothing_of_the_database_of_a_failed_test_stays_in_the_driver()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop { VerifyReset = false });
+        var address = new NpgsqlConnectionStringBuilder();
+
+        await tests.RunFailingAsync<TestDatabase>(database => Task.FromResult(address.ConnectionString = database.ConnectionString));
+
+        var pools = (IDictionary)typeof(NpgsqlConnection).Assembly.GetType("Npgsql.PoolManager")!
+            .GetProperty("Pools", BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null)!;
+        var kept = pools.Keys.Cast<string>().Select(text => new NpgsqlConnectionStringBuilder(text));
+        Assert.DoesNotContain(kept, pool => pool.Port == address.Port && pool.Database == address.Database);
     }
 
     private static Task<string> FailAsync(TestSeries<Shop> tests, string sql) => tests.RunFailingAsync(async () =>

@@ -32,14 +32,17 @@ internal static class NpgsqlVersions
     /// Closes the idle connections of all data sources of this process that use one of the ports, including those that an application or
     /// Entity Framework Core has created for itself. Npgsql lists them only for its metrics; a version without that list is left alone.
     /// </summary>
-    public static void ClearPoolsOf(IReadOnlyCollection<int> ports)
+    /// <param name="ports">The ports of the server.</param>
+    /// <param name="database">Limits it to the data sources of one database; null for all.</param>
+    /// <returns>Whether this version has the list.</returns>
+    public static bool ClearPoolsOf(IReadOnlyCollection<int> ports, string? database = null)
     {
         const BindingFlags Private = BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
         var type = typeof(NpgsqlDataSource).Assembly.GetType("Npgsql.MetricsReporter");
         if (type?.GetField("Reporters", Private)?.GetValue(null) is not IList reporters
             || type.GetField("_dataSource", Private) is not { } source)
         {
-            return;
+            return false;
         }
 
         List<NpgsqlDataSource> dataSources;
@@ -48,8 +51,20 @@ internal static class NpgsqlVersions
             dataSources = [.. reporters.Cast<object>().Select(source.GetValue).OfType<NpgsqlDataSource>()];
         }
 
-        dataSources.RemoveAll(dataSource => !ports.Contains(new NpgsqlConnectionStringBuilder(dataSource.ConnectionString).Port));
-        dataSources.ForEach(ClearPool);
+        dataSources.FindAll(dataSource => Matches(dataSource.ConnectionString)).ForEach(ClearPool);
+        return true;
+
+        bool Matches(string text)
+        {
+            // A long run has thousands of data sources, and a search is much faster than the parser.
+            if (!text.Contains(database ?? "", StringComparison.Ordinal))
+            {
+                return false;
+            }
+
+            var address = new NpgsqlConnectionStringBuilder(text);
+            return ports.Contains(address.Port) && (database is null || address.Database == database);
+        }
     }
 
     /// <summary>Begins <c>COPY … TO STDOUT</c> in text format.</summary>

@@ -214,6 +214,12 @@ public class PostgresDatabase : IRecordableResource
             await _dataSource.Value.DisposeAsync().ConfigureAwait(false);
         }
 
+        // The public way below creates the pool if there is none, and Npgsql keeps its 150 kB until the process ends.
+        if (Replicas.Count == 0 && NpgsqlVersions.ClearPoolsOf([Port, _pooledPort ?? Port], Name))
+        {
+            return;
+        }
+
         using var connection = new NpgsqlConnection(ConnectionString);
         NpgsqlConnection.ClearPool(connection);
         if (_pooledPort is not null)

@@ -59,10 +59,15 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
     {
         foreach (var database in Databases)
         {
-            var lent = await server.KeptConnections.BorrowAsync(database, cancellationToken).ConfigureAwait(false);
+            // Without a data source of our own, Npgsql would keep one for the database of each test until the process ends.
+            using var source = isolated is null ? null : NpgsqlDataSource.Create(server.Access.CreateResetBuilder(database));
+            var lent = source is null
+                ? await server.KeptConnections.BorrowAsync(database, cancellationToken).ConfigureAwait(false)
+                : new LentConnection(owner: null, database, await source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false));
             await using var returnsConnection = lent.ConfigureAwait(false);
             var connection = lent.Connection;
-            var (all, references) = await ReadCatalogAsync(connection, cancellationToken).ConfigureAwait(false);
+            var (all, references) = await ReadCatalogAsync(connection, !records.IsComparedAcrossReset, cancellationToken)
+                .ConfigureAwait(false);
             var tables = all.Values.Where(table => table.HasRows && records.Wants(table.Name)).ToList();
             tables.FindAll(IsExcluded).ForEach(table => records.AddExcluded(table.Name));
             tables.RemoveAll(IsExcluded);
@@ -103,7 +108,7 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
             var lent = await server.KeptConnections.BorrowAsync(database, cancellationToken).ConfigureAwait(false);
             await using var returnsConnection = lent.ConfigureAwait(false);
             var connection = lent.Connection;
-            var (tables, references) = await ReadCatalogAsync(connection, cancellationToken).ConfigureAwait(false);
+            var (tables, references) = await ReadCatalogAsync(connection, withReferences: true, cancellationToken).ConfigureAwait(false);
             tables.Values.ToList().ForEach(table => graph.AddTable(table.Name, table.IsPlain));
             references.ForEach(reference => graph.AddReference(reference.Child.Name, reference.Parent.Name, reference.Cascades));
             await QueryAsync(connection, PostgresCode.Query, row => PostgresCode.Add(graph, row), cancellationToken).ConfigureAwait(false);
@@ -132,11 +137,15 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
     }
 
     private static async Task<(Dictionary<string, Table> Tables, List<Reference> References)> ReadCatalogAsync(
-        NpgsqlConnection connection, CancellationToken cancellationToken)
+        NpgsqlConnection connection, bool withReferences, CancellationToken cancellationToken)
     {
         var (tables, references) = (new Dictionary<string, Table>(), new List<Reference>());
         await QueryAsync(connection, TableQuery, AddTable, cancellationToken).ConfigureAwait(false);
-        await QueryAsync(connection, ReferenceQuery, AddReference, cancellationToken).ConfigureAwait(false);
+        if (withReferences)
+        {
+            await QueryAsync(connection, ReferenceQuery, AddReference, cancellationToken).ConfigureAwait(false);
+        }
+
         return (tables, references);
 
         void AddTable(NpgsqlDataReader row) => tables[row.GetString(0)] =

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.Fixtures;
 using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.Tests.TestBeds;
@@ -97,13 +96,19 @@ public sealed class FailedStartTests : IAsyncLifetime
         return await Record.ExceptionAsync(((ITopologyFixture)fixture).StartAsync);
     }
 
-    private sealed class Seeded(string failingPart) : TopologyFixture
+    private sealed record SeededSpec : ITopologySpec
     {
-        protected override TopologySpec CreateSpec(IServiceProvider services) => new()
+        public bool Fails { get; init; }
+
+        public TopologySpec ToTopologySpec() => Shells.Topology(Shells.Shell("sleeper", "exec sleep 1000")) with
         {
-            Instances = [new InstanceSpec { Name = "sleeper", Executable = "sleep", Arguments = ["1000"] }],
-            Seeds = failingPart == "servers" ? [new SeedStep("schema", static (_, _) => CountAndFailAsync())] : [],
+            Seeds = Fails ? [new SeedStep("schema", static (_, _) => CountAndFailAsync())] : [],
         };
+    }
+
+    private sealed class Seeded(string failingPart) : TopologyFixture<SeededSpec>
+    {
+        protected override SeededSpec Configure(SeededSpec spec) => spec with { Fails = failingPart == "servers" };
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
             failingPart == "data" ? CountAndFailAsync() : Task.CompletedTask;

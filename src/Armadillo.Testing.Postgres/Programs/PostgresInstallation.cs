@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
@@ -46,6 +47,17 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         .Select(path => Path.GetFullPath(path, ProgramDirectory));
 
     public string GetPath(string program) => Path.Combine(ProgramDirectory, OperatingSystem.IsWindows() ? program + ".exe" : program);
+
+    /// <summary>Returns the directory with the control files of its extensions; null when that is unknown.</summary>
+    public string? FindControlFileDirectory()
+    {
+        // Some distributions have pg_config only in a package for developers. Every installation has PL/pgSQL.
+        string[] candidates = AskForSharedDirectory() is { } shared
+            ? [shared]
+            : ["../share", "../share/postgresql", $"../../../../share/postgresql/{Version}"];
+        return candidates.Select(path => Path.GetFullPath(Path.Combine(path, "extension"), Path.GetFullPath(ProgramDirectory)))
+            .FirstOrDefault(directory => File.Exists(Path.Combine(directory, "plpgsql.control")));
+    }
 
     /// <summary>Asks a server for a fast shutdown, without waiting for it.</summary>
     /// <exception cref="InvalidOperationException">pg_ctl has failed.</exception>
@@ -121,6 +133,18 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         return System.IO.Directory.Exists(parent)
             ? System.IO.Directory.GetDirectories(parent, pattern[(start + 1)..end]).Select(found => found + pattern[end..])
             : [];
+    }
+
+    private string? AskForSharedDirectory()
+    {
+        try
+        {
+            return CommandRunner.Run(GetPath("pg_config"), ["--sharedir"]) is (0, var directory) ? directory : null;
+        }
+        catch (Exception e) when (e is Win32Exception or IOException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Follows a symbolic link to the directory that also has the other programs.</summary>

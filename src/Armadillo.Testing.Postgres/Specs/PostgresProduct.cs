@@ -16,6 +16,12 @@ internal static partial class PostgresProduct
         var version = spec.Version ?? (int.TryParse(tagged, CultureInfo.InvariantCulture, out var number) ? number : null);
         var installation = TryFind(spec with { Version = version }) ?? TryFind(spec with { Version = null });
         var choice = Product.Choose(image, installation?.ServerPath, _ => Format(installation?.Version), Format(version));
+        if (choice.Image is null && FindMissingExtension(spec, installation!) is { } extension)
+        {
+            var reason = $"the installed PostgreSQL lacks the extension {extension}";
+            choice = Product.RequireImage(image, reason, "Start Docker or Podman, or install that extension.");
+        }
+
         spec = spec with { FallbackImage = null };
         var chosen = choice.Image is not null
             ? spec with { Image = image, ImageVersion = spec.Version, Version = null, ProgramDirectory = null, Executable = null }
@@ -32,6 +38,19 @@ internal static partial class PostgresProduct
         }
 
         return TryFind(spec with { Image = null, ExistingServer = null })?.GetPath(name) is { } path && File.Exists(path) ? path : null;
+    }
+
+    /// <returns>Null when all are installed, or when that is unknown.</returns>
+    private static string? FindMissingExtension(PostgresSpec spec, PostgresInstallation installation)
+    {
+        // PostgreSQL 18 has the first of these settings, and Debian's earlier builds have the second.
+        var looksElsewhere = spec.Settings.Keys.Any(name => name.ToLowerInvariant() is "extension_control_path" or "extension_destdir");
+        if (spec.Extensions.Count == 0 || looksElsewhere || installation.FindControlFileDirectory() is not { } directory)
+        {
+            return null;
+        }
+
+        return spec.Extensions.FirstOrDefault(name => !File.Exists(Path.Combine(directory, $"{name}.control")));
     }
 
     private static string? Format(int? version) => version?.ToString(CultureInfo.InvariantCulture);

@@ -159,8 +159,8 @@ public sealed record PostgresSpec : ITopologySpec
 
     /// <summary>
     /// The image to run unless a fitting server is installed. With <c>postgres:17</c>, an installed version 17 fits; with a tag that names
-    /// no version, any does. <see cref="Version"/> overrides the version of the tag.
-    /// <see cref="Image"/> takes precedence. Default: none.
+    /// no version, any does. <see cref="Version"/> overrides the version of the tag. The server must also have all
+    /// <see cref="Extensions"/>. <see cref="Image"/> takes precedence. Default: none.
     /// </summary>
     [ServerChoice(YieldsTo = [nameof(Image), nameof(ExistingServer)])]
     public string? FallbackImage { get; init => field = _assigned.Add(value); }

@@ -81,13 +81,19 @@ public sealed partial class ServerProduct(string name, string section, string ex
             ? ChooseImage($"the installed {name} has version {version}")
             : new ServerChoice(executable, image, $"the installed {name} {version}".TrimEnd(), advice: null);
 
-        ServerChoice ChooseImage(string reason) => new(
-            installed: null,
-            image,
-            $"the image {image} ({reason})",
-            $"The image {image} of {section}:FallbackImage is needed, because {reason}. "
-                + GetInstallation(PackageManagers.Find(), HostPlatform.IsWindows, "Start Docker or Podman, or install"));
+        ServerChoice ChooseImage(string reason) => RequireImage(
+            image, reason, GetInstallation(PackageManagers.Find(), HostPlatform.IsWindows, "Start Docker or Podman, or install"));
     }
+
+    /// <summary>Chooses the image of the setting <c>FallbackImage</c> for a reason that only the kit knows.</summary>
+    /// <param name="image">The image.</param>
+    /// <param name="reason">Why the installed server does not fit, as the words after "because".</param>
+    /// <param name="remedy">What to do when the image cannot run, as sentences.</param>
+    public ServerChoice RequireImage(string image, string reason, string remedy) => new(
+        installed: null,
+        image,
+        $"the image {image} ({reason})",
+        $"The image {image} of {section}:FallbackImage is needed, because {reason}. {remedy}");
 
     internal string GetAdvice(PackageManager manager, bool isWindows)
     {

@@ -62,6 +62,7 @@ internal static class TemplateDatabase
             throw new MigrationException($"An extension could not be created: {e.MessageText}. {e.Hint ?? e.Detail}", e);
         }
 
+        var ownership = new DumpOwnership(access);
         foreach (var migration in plan.Migrations)
         {
             // A new one for each, so that its data source knows the types of earlier migrations.
@@ -73,7 +74,7 @@ internal static class TemplateDatabase
             try
             {
                 await (migration.Code is null
-                    ? ScriptRun.RunAsync(migration, CreatePrograms(), database, server, cancellationToken)
+                    ? RunScriptAsync(migration, database)
                     : RunCodeAsync(migration, database, cancellationToken)).ConfigureAwait(false);
             }
             catch (MigrationException e)
@@ -85,7 +86,15 @@ internal static class TemplateDatabase
             await database.CloseConnectionsAsync().ConfigureAwait(false);
         }
 
-        ClientPrograms CreatePrograms() => new(plan.GetInstallation(), server) { Port = access.Port };
+        await ownership.TransferAsync(cancellationToken).ConfigureAwait(false);
+
+        Task RunScriptAsync(Migration migration, PostgresDatabase database)
+        {
+            var programs = new ClientPrograms(plan.GetInstallation(), server) { Port = access.Port };
+            return plan.Dumps.Contains(migration) ? ownership.LoadAsync(RunAsync, cancellationToken) : RunAsync();
+
+            Task RunAsync() => ScriptRun.RunAsync(migration, programs, database, server, cancellationToken);
+        }
     }
 
     /// <summary>Closes the migrated template, and creates its first copy.</summary>
@@ -159,10 +168,12 @@ internal static class TemplateDatabase
 /// <summary>What the template is filled with.</summary>
 /// <param name="Extensions">Created first.</param>
 /// <param name="Migrations">The migrations.</param>
+/// <param name="Dumps">Those of them whose objects the tests' user may take over.</param>
 /// <param name="CreateDataSource">Creates the data sources of migrations that are code.</param>
 /// <param name="GetInstallation">Returns the programs that run SQL; null for those of the server's container.</param>
 internal sealed record MigrationPlan(
     IReadOnlyList<string> Extensions,
     IReadOnlyList<Migration> Migrations,
+    IReadOnlyList<Migration> Dumps,
     Func<string, NpgsqlDataSource> CreateDataSource,
     Func<PostgresInstallation?> GetInstallation);

@@ -12,7 +12,8 @@ internal static partial class SqlFiles
         FindWithDependencies([path, .. Directory.GetFiles(Path.GetDirectoryName(path)!, "*.sql").Order(StringComparer.Ordinal)], workingDirectory);
 
     /// <summary>Returns the files and all that they read with <c>\i</c>, <c>\ir</c> and <c>\copy</c>, also indirectly; each once.</summary>
-    public static IReadOnlyList<string> FindWithDependencies(IEnumerable<string> paths, string? workingDirectory = null)
+    public static IReadOnlyList<string> FindWithDependencies(
+        IEnumerable<string> paths, string? workingDirectory = null, bool includesData = true)
     {
         var files = paths.Distinct().ToList();
         var directories = files.Select(path => Path.GetDirectoryName(path)!).Distinct().ToList();
@@ -22,7 +23,8 @@ internal static partial class SqlFiles
         {
             // \ir starts at the directory of the script, \i at that of the migration.
             string[] startDirectories = [Path.GetDirectoryName(script)!, .. directories, workingDirectory ?? AppContext.BaseDirectory];
-            foreach (var match in IncludeCommand().Matches(File.ReadAllText(script)).AsEnumerable())
+            var commands = IncludeCommand().Matches(File.ReadAllText(script));
+            foreach (var match in commands.Where(command => includesData || !command.Groups["data"].Success))
             {
                 foreach (var file in startDirectories.Select(directory => Path.GetFullPath(match.Groups["file"].Value, directory)).Where(File.Exists).Where(knownFiles.Add))
                 {

@@ -83,6 +83,8 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
 
     internal PostgresSpec Spec { get; }
 
+    internal OwnerHint OwnerHint => field ??= new OwnerHint(this);
+
     internal ResetExclusions Exclusions => field ??= new ResetExclusions(Spec.ExcludeFromReset);
 
     /// <summary>The programs of this machine; <see langword="null"/> for a server in a container.</summary>

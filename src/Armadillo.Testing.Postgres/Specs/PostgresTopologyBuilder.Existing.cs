@@ -13,7 +13,7 @@ internal static partial class PostgresTopologyBuilder
         var endpoint = new UriBuilder("postgresql", administrator.Host, administrator.Port).Uri;
         var request = new LeaseRequest(
             spec.Database, spec.User, spec.Password, spec.IsSuperuser, spec.Version, spec.Locale, spec.Settings);
-        var plan = new MigrationPlan(spec.Extensions, spec.Migrations, spec.CreateDataSource, spec.FindInstallation);
+        var plan = new MigrationPlan(spec.Extensions, spec.Migrations, FindDumps(spec), spec.CreateDataSource, spec.FindInstallation);
         return new TopologySpec
         {
             Name = spec.Name,

@@ -86,6 +86,13 @@ internal static partial class PostgresTopologyBuilder
             migrationInputs = [$"user {spec.Names.User}", .. migrationInputs];
         }
 
+        var dumps = FindDumps(spec);
+        if (migrationInputs is not null && dumps.Count > 0)
+        {
+            // In the templates of earlier releases, and in those for a superuser, the objects have the owner that the dump names.
+            migrationInputs = ["owns dumps", .. migrationInputs];
+        }
+
         var data = new DataDirectory(installation, user, spec.Locale, spec.Names.Superuser, spec.CacheDirectory, migrationInputs);
         var server = BuildServer(spec, installation, user, data);
         var topology = new TopologySpec
@@ -109,11 +116,13 @@ internal static partial class PostgresTopologyBuilder
             }
 
             Migration.CreateReport(spec.Migrations).Publish(instance);
-            var plan = new MigrationPlan(spec.Extensions, spec.Migrations, spec.CreateDataSource, () => installation);
+            var plan = new MigrationPlan(spec.Extensions, spec.Migrations, dumps, spec.CreateDataSource, () => installation);
             await TemplateDatabase.CreateAsync(plan, data, instance, token).ConfigureAwait(false);
             await ApplyChoicesAsync(spec, PostgresAccess.FromInstance(instance), token).ConfigureAwait(false);
         }
     }
+
+    private static List<Migration> FindDumps(PostgresSpec spec) => spec.IsSuperuser ? [] : DumpOwnership.FindDumps(spec.Migrations);
 
     /// <exception cref="SpecException">The server is too old, or does not have the required version.</exception>
     private static async Task CheckImageVersionAsync(string image, int? required, Instance server, CancellationToken cancellationToken)

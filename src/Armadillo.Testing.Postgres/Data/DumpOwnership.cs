@@ -1,0 +1,87 @@
+using Armadillo.Testing.Postgres.Databases;
+
+namespace Armadillo.Testing.Postgres.Data;
+
+/// <summary>
+/// Gives the tests' user the objects that a dump has given to a superuser, as if it had been written with <c>--no-owner</c>. At any sign
+/// that the suite manages privileges, all objects keep their owner: a table without a grant is then withheld on purpose.
+/// </summary>
+/// <param name="access">The server, whose template is being migrated.</param>
+internal sealed class DumpOwnership(PostgresAccess access)
+{
+    private const string Key = "catalog || '/' || id";
+
+    private readonly HashSet<string> _dumped = [];
+
+    private string UserId => $"(SELECT oid FROM pg_roles WHERE rolname = {SqlText.Literal(access.Names.User)})";
+
+    /// <summary>Returns the dumps among the migrations; none when they name several owners, or an owner was chosen by hand.</summary>
+    public static List<Migration> FindDumps(IReadOnlyList<Migration> migrations)
+    {
+        if (!migrations.Any(OwnerStatement.MayBeDump))
+        {
+            return [];
+        }
+
+        var scripts = migrations.Select(migration => (Migration: migration, Statements: OwnerStatement.List(migration))).ToList();
+        var statements = scripts.SelectMany(script => script.Statements).ToList();
+
+        // The schema public has its owner from initdb.
+        var owners = statements.Where(statement => statement.ObjectName != "public").DistinctBy(statement => statement.Role);
+        if (owners.Count() != 1 || !statements.TrueForAll(statement => statement.IsFromDump))
+        {
+            return [];
+        }
+
+        return [.. scripts.Where(script => script.Statements.Count > 0).Select(script => script.Migration)];
+    }
+
+    /// <summary>Runs a dump, and notes what it has given to a superuser.</summary>
+    public async Task LoadAsync(Func<Task> runAsync, CancellationToken cancellationToken)
+    {
+        var query = $"""
+            SELECT {Key} FROM objects
+            WHERE owner IN (SELECT oid FROM pg_roles WHERE rolsuper) AND owner <> {UserId} AND (kind, name) <> ('SCHEMA', 'public')
+                AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND deptype = 'e')
+            """;
+        var before = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        await runAsync().ConfigureAwait(false);
+        var after = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        _dumped.UnionWith(after.Except(before));
+    }
+
+    /// <summary>Changes the owners. It must follow the last migration, because any of them may grant or revoke privileges.</summary>
+    public async Task TransferAsync(CancellationToken cancellationToken)
+    {
+        if (_dumped.Count == 0)
+        {
+            return;
+        }
+
+        // The sequence of a column and the type of an array follow their parent. Roles that are older than the user are not the suite's.
+        var query = $"""
+            , dumped AS (SELECT * FROM objects WHERE {Key} = ANY (string_to_array('{string.Join(',', _dumped)}', ',')))
+            SELECT format('ALTER %s %s OWNER TO %s', kind, (pg_identify_object(catalog, id, 0)).identity, {UserId}::regrole)
+            FROM dumped
+            WHERE NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND objsubid = 0
+                    AND (deptype = 'i' OR (deptype = 'a' AND kind = 'SEQUENCE')))
+                AND (SELECT NOT bool_or(is_guarded) AND count(DISTINCT owner) = 1 FROM dumped)
+                AND NOT EXISTS (SELECT FROM pg_default_acl)
+                AND NOT EXISTS (SELECT FROM pg_auth_members
+                    WHERE member >= {UserId} AND roleid IN ('pg_read_all_data'::regrole, 'pg_write_all_data'::regrole))
+            """;
+        var statements = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
+
+        // The event triggers of the dump must not fire.
+        await access.ExecuteAsync(access.Names.Template, cancellationToken, ["SET session_replication_role = replica", .. statements])
+            .ConfigureAwait(false);
+    }
+
+    private async Task<List<string>> QueryAsync(string query, CancellationToken cancellationToken)
+    {
+        var dataSource = access.CreateSuperuserDataSource(access.Names.Template);
+        await using var closesConnections = dataSource.ConfigureAwait(false);
+        using var command = dataSource.CreateCommand($"{OwnedObjects.Definition} {query}");
+        return await command.ReadRowsAsync(row => row.GetString(0), cancellationToken).ConfigureAwait(false);
+    }
+}

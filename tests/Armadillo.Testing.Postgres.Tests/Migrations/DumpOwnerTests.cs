@@ -1,0 +1,162 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Tests.Baselines;
+using Npgsql;
+using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
+
+namespace Armadillo.Testing.Postgres.Tests.Migrations;
+
+/// <summary>Loads what pg_dump writes for the database of a superuser.</summary>
+[Slow]
+public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer>
+{
+    private const string Teas = "CREATE TABLE teas (id serial, name text); CREATE TABLE cups (size int);";
+
+    private const string Everything = Teas + """
+        CREATE EXTENSION citext;
+        CREATE SCHEMA "Café au lait";
+        CREATE TYPE mood AS ENUM ('calm'); CREATE TYPE pair AS (a int); CREATE DOMAIN grams AS int;
+        CREATE TYPE span AS RANGE (subtype = int);
+        CREATE TABLE "Café au lait"."Orders" (id int GENERATED ALWAYS AS IDENTITY, year int) PARTITION BY LIST (year);
+        CREATE TABLE old_orders PARTITION OF "Café au lait"."Orders" DEFAULT;
+        CREATE SEQUENCE tickets;
+        CREATE VIEW menu AS TABLE teas; CREATE MATERIALIZED VIEW board AS TABLE teas;
+        CREATE FUNCTION twice(n int) RETURNS int RETURN 2 * n; CREATE PROCEDURE brew() LANGUAGE sql AS 'SELECT 1';
+        CREATE AGGREGATE tally(*) (sfunc = int8inc, stype = int8, initcond = 0);
+        INSERT INTO teas (name) VALUES ('green');
+        SELECT lo_create(7), lo_create(8);
+        """;
+
+    private const string AddTea = "INSERT INTO teas (name) VALUES ('black') RETURNING id + (SELECT count(*) FROM menu)";
+
+    private const string UseEverything = """
+        INSERT INTO "Café au lait"."Orders" (year) VALUES (nextval('tickets')); TRUNCATE old_orders, teas RESTART IDENTITY;
+        REFRESH MATERIALIZED VIEW board; ALTER TYPE mood ADD VALUE 'awake'; SELECT lo_get(8); CREATE TABLE pots ();
+        ALTER ROUTINE twice RENAME TO a; ALTER ROUTINE brew RENAME TO b; ALTER ROUTINE tally RENAME TO c;
+        ALTER TYPE pair RENAME TO d; ALTER TYPE grams RENAME TO e; ALTER TYPE span RENAME TO f; TABLE menu
+        """;
+
+    private readonly ForeignServer _foreign;
+
+    public DumpOwnerTests(ForeignServer foreign)
+    {
+        _foreign = foreign;
+        ResourceOwner.ForSetUp().Enter();
+    }
+
+    [Fact]
+    public async Task The_tests_of_a_fixture_use_a_dump_across_resets_although_the_cache_has_it_with_its_owners()
+    {
+        var spec = new PostgresSpec { Migrations = [await SaveAsync(await DumpAsync(Everything))], CacheDirectory = Cache };
+        await using (var earlier = await StartAsync(spec with { Superuser = true }))
+        {
+            const string Owner = "SELECT tableowner::text FROM pg_tables WHERE tablename = 'teas'";
+            Assert.Equal("postgres", await earlier.Queue.MainDatabase.ExecuteScalarAsync<string>(Owner));
+        }
+
+        await using var tests = new TestSeries<TeaRoom>(() => new TeaRoom(spec));
+        await tests.RunAsync(AddTeaAsync);
+        await tests.RunAsync(AddTeaAsync);
+        await tests.RunAsync(() => QueryAsync(tests.Fixture.ConnectionString, UseEverything));
+        await tests.RunAsync(AddTeaAsync);
+
+        async Task AddTeaAsync() => Assert.Equal(3L, await QueryAsync(tests.Fixture.ConnectionString, AddTea));
+    }
+
+    [Theory]
+    [InlineData("--use-set-session-authorization")]
+    [InlineData("--clean --if-exists --quote-all-identifiers --inserts")]
+    public async Task A_test_database_has_the_objects_of_an_included_dump_from_Windows(string options)
+    {
+        await SaveAsync("\uFEFF" + (await DumpAsync(Everything, options.Split(' '))).ReplaceLineEndings("\r\n"));
+        var main = Migration.FromFile(await WriteFileAsync("main.sql", @"\ir dump.sql"));
+        await using var server = await StartAsync(OnSharedServer(main, Migration.FromSql("ALTER TABLE cups RENAME TO mugs")));
+        await using var database = await server.CreateDatabaseAsync();
+
+        await database.ExecuteAsync($"{UseEverything}; TABLE mugs");
+
+        Assert.Null(server.OwnerHint.ExplainFailure("permission denied for table teas"));
+    }
+
+    [Theory]
+    [InlineData("GRANT SELECT ON cups TO PUBLIC", "")]
+    [InlineData("GRANT SELECT (id) ON teas TO PUBLIC", "")]
+    [InlineData("ALTER TABLE teas ENABLE ROW LEVEL SECURITY", "")]
+    [InlineData("CREATE FUNCTION stock() RETURNS bigint SECURITY DEFINER RETURN (SELECT count(*) FROM teas)", "")]
+    [InlineData("ALTER TABLE cups OWNER TO accountant", "")]
+    [InlineData("", "REVOKE ALL ON public.teas FROM CURRENT_USER;")]
+    [InlineData("", "ALTER TABLE public.teas OWNER TO postgres;")]
+    public async Task Privileges_that_may_be_withheld_on_purpose_stay_withheld(string dumped, string appended)
+    {
+        var dump = await DumpAsync(Teas + dumped) + appended;
+        var line = Array.IndexOf(dump.Split('\n'), "ALTER TABLE public.teas OWNER TO postgres;") + 1;
+        await using var server = await StartAsync(OnSharedServer(await SaveAsync(dump)));
+
+        Assert.Matches($"line {line} of migration '.*dump.sql' has OWNER TO postgres", await ExplainAsync(server, "TABLE teas"));
+    }
+
+    [Fact]
+    public async Task Both_remedies_of_the_hint_cure_the_denial()
+    {
+        const string Guarded = Teas + "GRANT SELECT ON cups TO PUBLIC";
+        var withoutOwners = OnSharedServer(Migration.FromSql(await DumpAsync(Guarded, "--no-owner")));
+        var asSuperuser = OnSharedServer(Migration.FromSql(await DumpAsync(Guarded))) with { Superuser = true };
+        foreach (var spec in new[] { withoutOwners, asSuperuser })
+        {
+            await using var server = await StartAsync(spec);
+
+            Assert.Equal(0, await server.Queue.MainDatabase.ExecuteScalarAsync<long>("SELECT count(*) FROM teas"));
+            Assert.Null(server.OwnerHint.ExplainFailure("permission denied for table teas"));
+        }
+    }
+
+    [Fact]
+    public async Task A_handwritten_owner_is_named_only_for_its_own_object()
+    {
+        await using var server = await StartAsync(OnSharedServer(Migration.FromSql($"""
+            {Teas} CREATE TABLE teas_sold (); REVOKE ALL ON teas_sold FROM CURRENT_USER;
+            -- ALTER TABLE teas OWNER TO postgres;
+            alter table if exists public.Teas
+                owner to postgres;
+            CREATE SCHEMA "Back room" AUTHORIZATION postgres;
+            SET ROLE postgres; CREATE SEQUENCE tickets;
+            """)));
+
+        Assert.Contains("table teas, because line 3 ", await ExplainAsync(server, "ALTER TABLE teas ADD n int"), StringComparison.Ordinal);
+        Assert.Contains("line 5 ", await ExplainAsync(server, "CREATE TABLE \"Back room\".pots ()"), StringComparison.Ordinal);
+        Assert.Contains("line 6 ", await ExplainAsync(server, "SELECT nextval('tickets')"), StringComparison.Ordinal);
+        Assert.Null(await ExplainAsync(server, "TABLE teas_sold"));
+        Assert.Null(await ExplainAsync(server, "SELECT teas.price FROM teas"));
+    }
+
+    private static async Task<string?> ExplainAsync(PostgresServer server, string sql)
+    {
+        var failure = await Assert.ThrowsAsync<PostgresException>(() => server.Queue.MainDatabase.ExecuteAsync(sql));
+        return server.OwnerHint.ExplainFailure(failure.ToString());
+    }
+
+    private PostgresSpec OnSharedServer(params Migration[] migrations) =>
+        new() { ExistingServer = _foreign.ConnectionString, Migrations = migrations };
+
+    private async Task<Migration> SaveAsync(string dump) => Migration.FromFile(await WriteFileAsync("dump.sql", dump));
+
+    private async Task<string> DumpAsync(string sql, params string[] options)
+    {
+        var name = $"source_{Guid.NewGuid():N}";
+        await _foreign.RunAsync($"CREATE DATABASE {name}");
+        await _foreign.RunAsync(sql, name);
+        var address = new NpgsqlConnectionStringBuilder(_foreign.ConnectionString);
+        var (exitCode, dump) = await CommandRunner.RunAsync(
+            PostgresInstallation.FindClients(programDirectory: null).GetPath("pg_dump"),
+            [.. options, $"--dbname=host={address.Host} port={address.Port} user={address.Username} dbname={name}"],
+            CancellationToken.None,
+            new Dictionary<string, string> { ["PGPASSWORD"] = address.Password! });
+        Assert.True(exitCode == 0, dump);
+        return dump + "\n";
+    }
+
+    private sealed class TeaRoom : PostgresFixture
+    {
+        public TeaRoom(PostgresSpec spec) => InitialSpec = spec;
+    }
+}

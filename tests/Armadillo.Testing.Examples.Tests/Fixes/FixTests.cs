@@ -188,6 +188,17 @@ public sealed class FixTests(ClubServers servers) : IClassFixture<ClubServers>
     }
 
     [Fact]
+    public async Task Swallowed_error()
+    {
+        await AssertFindingAsync(
+            servers.SweepLostResponsesAsync(With(db => CloseQuietlyAsync(db, 1)), _loss),
+            "Swallowed error: the caller got 204, although COMMIT.* has not happened",
+            "Swallowed error");
+
+        await servers.SweepLostResponsesAsync(With(db => CloseAsync(db, 1)), _loss);
+    }
+
+    [Fact]
     public async Task Unhandled_conflict()
     {
         const string Section = "Unhandled conflict";
@@ -426,6 +437,33 @@ public sealed class FixTests(ClubServers servers) : IClassFixture<ClubServers>
                 db.ChangeTracker.Clear();
             }
         }
+    }
+    #endregion
+
+    #region docs/fixes.md
+    private static async Task<HttpStatusCode> CloseQuietlyAsync(Club db, int id)
+    {
+        try
+        {
+            await CloseAsync(db, id);
+        }
+        catch (Exception e)
+        {
+            Console.WriteLine(e.Message);
+        }
+
+        return HttpStatusCode.NoContent;
+    }
+    #endregion
+
+    #region docs/fixes.md
+    private static async Task<HttpStatusCode> CloseAsync(Club db, int id)
+    {
+        await using var transaction = await db.Database.BeginTransactionAsync();
+        await db.Orders.Where(order => order.MemberId == id).ExecuteDeleteAsync();
+        await db.Members.Where(member => member.Id == id).ExecuteDeleteAsync();
+        await transaction.CommitAsync();
+        return HttpStatusCode.NoContent;
     }
     #endregion
 

@@ -54,8 +54,23 @@ public sealed class FindingMessageTests
         ];
 
         Assert.All(bugs, bug => Assert.DoesNotContain("If that is intended", specification.Describe(bug), StringComparison.Ordinal));
-        Assert.Contains(
-            "has not happened exactly once", specification.Describe(bugs[0] with { Outcomes = [Told(500)] }), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", 200, "the action has not happened at all")]
+    [InlineData("credits", 200, "the action is half done")]
+    [InlineData("credits notes credits notes", 200, "the action has happened twice")]
+    [InlineData("credits notes credits", 500, "a part of the action has happened twice")]
+    [InlineData("credits notes credits credits", 200, "a part of the action has happened more than twice")]
+    [InlineData("credits notes errors", 500, "the action has left other data than an undisturbed run")]
+    public void A_finding_says_how_often_the_action_has_happened(string tables, int status, string words)
+    {
+        var specification = Specification.Of(_ => Write("credits notes"));
+
+        Assert.Contains($"but {words}", specification.Describe(Write(tables) with { Outcomes = [Told(status)] }), StringComparison.Ordinal);
+
+        static RunResult Write(string names) =>
+            Run([.. names.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(name => Added(name, "'cents': 5"))]);
     }
 
     [Theory]

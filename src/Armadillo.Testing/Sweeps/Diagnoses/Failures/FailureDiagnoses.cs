@@ -9,9 +9,14 @@ internal static class FailureDiagnoses
     /// <returns>Null when the run fits no kind.</returns>
     public static Diagnosis? Find(FailureEvidence evidence)
     {
-        if (evidence.Usual.Any(effect => effect.Request.IsUnreadable) || evidence.Done.Count == 0)
+        if (evidence.Usual.Any(effect => effect.Request.IsUnreadable))
         {
             return null;
+        }
+
+        if (evidence.Done.Count == 0)
+        {
+            return FindSwallowedError(evidence);
         }
 
         if (evidence.Finding is { Level: not SweepFindings.WrongData })
@@ -21,10 +26,31 @@ internal static class FailureDiagnoses
 
         if (evidence.Missing.Count > 0)
         {
-            return FindStaleCache(evidence) ?? FindUnfinishedJob(evidence) ?? FindSeparateWrites(evidence);
+            return FindStaleCache(evidence) ?? FindUnfinishedJob(evidence) ?? FindSeparateWrites(evidence)
+                ?? FindSwallowedError(evidence);
         }
 
         return FindRepeatedWrite(evidence) ?? (evidence.Finding is null ? FindErrorAfterCommit(evidence) : null);
+    }
+
+    /// <summary>The caller does not wait for background work, so a success promises only the effects of the request itself.</summary>
+    private static Diagnosis? FindSwallowedError(FailureEvidence evidence)
+    {
+        // With an invariant, the test's own action may catch the error on purpose, so only a status tells of a success.
+        var isWrong = evidence.Finding is { } finding ? finding.Level == SweepFindings.WrongData : evidence.Outcome.StatusCode is not null;
+        var failed = evidence.Requests.Find(logged => logged.Fate != RequestFate.Completed)?.Request;
+        var missing = evidence.Missing.Find(effect => !effect.IsInBackground)?.Request;
+        if (!isWrong || !evidence.Outcome.IsSuccess || failed is null || missing is null)
+        {
+            return null;
+        }
+
+        return new Diagnosis(BugKind.SwallowedError, "swallowed error", failed)
+        {
+            Outcome = $"the caller got {evidence.Outcome.Status}, although {missing.Pattern.Name} has not happened",
+            Explanation = $"The connection broke at {Diagnosis.Mention(failed)}. The work was lost, but the caller was told of a success.",
+            IsSql = failed.IsSql,
+        };
     }
 
     private static Diagnosis? FindErrorAfterCommit(FailureEvidence evidence)
@@ -175,12 +201,14 @@ internal static class FailureDiagnoses
         var step = evidence.Effects.FindLast(effect => FailureEvidence.GetName(effect.Request) == FailureEvidence.GetName(done.Request))!;
         var mayBeCache = !hasOneServer && FindKeyAccess(missing.Request) is { Kind: TableAccessKind.Overwrite or TableAccessKind.Delete };
         var further = evidence.Done.Exists(effect => effect.Request.Pattern.Name == missing.Request.Pattern.Name) ? "a further " : "";
+        var isSwallowed = hasOneServer && evidence.Requests[^1].Fate != RequestFate.Completed && FindSwallowedError(evidence) is not null;
         return new Diagnosis(BugKind.SeparateWrites, $"writes to {subject} without one transaction", step.Request)
         {
             Outcome = wrong.Describe(FailureEvidence.ListTables(missing.Request)[0])
                 ?? $"{further}{missing.Request.Pattern.Name} is missing",
             Explanation = $"The failure came between {Diagnosis.Mention(step.Request)} and {further}{Diagnosis.Mention(missing.Request)}."
-                + (mayBeCache ? $" If that key is a cache, see {BugKind.Page}#{BugKind.StaleCache.Section} instead." : ""),
+                + (mayBeCache ? $" If that key is a cache, see {BugKind.Page}#{BugKind.StaleCache.Section} instead." : "")
+                + (isSwallowed ? $" It is also a swallowed error; see {BugKind.Page}#{BugKind.SwallowedError.Section}." : ""),
             IsSql = hasOneServer && done.Request.IsSql,
             Fix = SeparateWriteFixes.Choose(done.Request, missing.Request, writes, mayBeCache),
             Partner = missing.Request,

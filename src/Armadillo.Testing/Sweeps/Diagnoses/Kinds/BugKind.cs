@@ -60,6 +60,11 @@ internal sealed record BugKind(string Section, string SqlFix, string OtherFix)
         "respond with a 5xx when the outcome is unknown, as after a broken connection; look for a catch or a filter that is too wide",
         "respond with a 5xx when the outcome is unknown, as after a broken connection; look for a catch or a filter that is too wide");
 
+    public static BugKind SwallowedError { get; } = new(
+        "swallowed-error",
+        "let the error reach the caller as a 5xx; look for a catch that does not rethrow, or a result that is not checked",
+        "let the error reach the caller as a 5xx; look for a catch that does not rethrow, or a result that is not checked");
+
     public static BugKind UnhandledConflict { get; } = new(
         "unhandled-conflict",
         "detect the conflict (DbUpdateException, the error code or the number of rows), and then retry, or respond with 409 or 404",

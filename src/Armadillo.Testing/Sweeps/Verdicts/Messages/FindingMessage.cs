@@ -36,7 +36,7 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
         var exceptions = seen.Outcomes.Select((outcome, index) =>
             ServerException.Find(outcome, IsRace ? $"{SweepActions.GetLetter(index)}" : "the caller", mask));
         var writeOrder = seen.Requests.SelectMany(logged => logged.Request.Footprint?.Writes ?? []).Distinct().ToList();
-        return new FindingException(Summarize(), judgement, seen, details)
+        return new FindingException(Summarize(allowed), judgement, seen, details)
         {
             Comparison = $"Compared with {DescribeNearest()}",
             Differences = judgement.Differences.Count == 0
@@ -95,11 +95,11 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
         return order.Length == 1 ? $"{order} alone" : SerialOrders.Describe(order);
     }
 
-    private string Summarize()
+    private string Summarize(AllowedResults allowed)
     {
         if (!IsRace)
         {
-            return $"the caller got {seen.Outcomes[0]!.Status}, but {DescribeState(seen.Outcomes[0]!)}";
+            return $"the caller got {seen.Outcomes[0]!.Status}, but {DescribeState(seen.Outcomes[0]!, allowed)}";
         }
 
         var told = string.Join(", ", seen.Outcomes.Select((outcome, index) => $"{SweepActions.GetLetter(index)} got {outcome!.Status}"));
@@ -111,7 +111,7 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
         };
     }
 
-    private string DescribeState(ActionOutcome outcome)
+    private string DescribeState(ActionOutcome outcome, AllowedResults allowed)
     {
         if (judgement.Level == SweepFindings.WrongData)
         {
@@ -120,8 +120,7 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
                 return "the action has left other values than an undisturbed run";
             }
 
-            var isPartial = !outcome.IsSuccess && judgement.ToComplete.Exists(difference => difference.IsExpected);
-            return isPartial ? "the action is half done" : "the action has not happened exactly once";
+            return ActionExtent.Describe(judgement, seen, allowed);
         }
 
         if (judgement.Nearest.Order.Length == 0)

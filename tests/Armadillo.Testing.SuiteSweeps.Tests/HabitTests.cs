@@ -2,7 +2,7 @@ namespace Armadillo.Testing.SuiteSweeps.Tests;
 
 public class HabitRun() : SweptRun("Armadillo.Testing.XunitV3.SuiteScenarios", "lost-responses")
 {
-    protected override string Filter => "FullyQualifiedName~Scenarios.Habits";
+    protected override string Filter => "FullyQualifiedName~Scenarios.Habits.Sends";
 
     /// <summary>An entry as earlier releases have written it.</summary>
     protected override string Accepted => """
@@ -21,7 +21,7 @@ public sealed class QuietHabitRun : HabitRun
 
     protected override IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>(base.Variables)
     {
-        ["ARMADILLO_SWEEP_IGNORE"] = "people.seen;journal;typo",
+        ["ARMADILLO_SWEEP_IGNORE"] = "people.seen;journal;people.stamp;typo",
         ["ARMADILLO_SWEEP_CALLER_REPEATS"] = "true",
     };
 }
@@ -34,6 +34,7 @@ public sealed class HabitTests(HabitRun run, QuietHabitRun quiet) : IClassFixtur
     [InlineData("POST /visit/notes", "needs retry", "passed")]
     [InlineData("POST /visit/purchases", "wrong data", "wrong data")]
     [InlineData("POST /logged", "wrong data", "passed")]
+    [InlineData("POST /stamped", "needs retry", "passed")]
     [InlineData("POST /refresh", "passed", "passed")]
     [InlineData("PUT /jar", "accepted", "needs retry")]
     public void The_offered_lines_remove_the_noise_and_keep_the_bug(string route, string before, string after) =>
@@ -42,13 +43,13 @@ public sealed class HabitTests(HabitRun run, QuietHabitRun quiet) : IClassFixtur
     [Fact]
     public void The_write_of_a_filter_is_one_finding_beside_the_bug_of_a_route()
     {
-        Assert.Contains("has 3 findings", run.Output, StringComparison.Ordinal);
+        Assert.Contains("has 4 findings", run.Output, StringComparison.Ordinal);
         Assert.Contains("one cause on 3 routes: write to people.seen", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Only_bookkeeping_is_offered_to_be_ignored() => Assert.Equal(
-        ["\"SweepIgnore\": [\"journal\"]", "\"SweepIgnore\": [\"people.seen\"]"],
+        ["\"SweepIgnore\": [\"journal\"]", "\"SweepIgnore\": [\"people.seen\"]", "\"SweepIgnore\": [\"people.stamp\"]"],
         run.Output.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.StartsWith("\"SweepIgnore", StringComparison.Ordinal))
             .Distinct().Order(StringComparer.Ordinal));
 
@@ -58,7 +59,7 @@ public sealed class HabitTests(HabitRun run, QuietHabitRun quiet) : IClassFixtur
     [Fact]
     public void The_report_names_what_was_ignored_and_what_has_matched_nothing()
     {
-        Assert.Contains("this was not compared: people.seen, journal.", quiet.Output, StringComparison.Ordinal);
+        Assert.Contains("this was not compared: people.seen, journal, people.stamp.", quiet.Output, StringComparison.Ordinal);
         Assert.Contains("SweepIgnore has typo, which nothing", quiet.Output, StringComparison.Ordinal);
     }
 }

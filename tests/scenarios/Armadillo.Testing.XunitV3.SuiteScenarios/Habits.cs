@@ -18,11 +18,11 @@ public sealed class Pantry : PostgresFixture
         Migrations =
         [
             SqlMigration.FromSql("""
-                CREATE TABLE people (id int PRIMARY KEY, seen timestamptz, coins int);
+                CREATE TABLE people (id int PRIMARY KEY, seen timestamptz, coins int, stamp text);
                 CREATE TABLE jars (id int PRIMARY KEY, beans int);
                 CREATE TABLE notes (id serial PRIMARY KEY, text text);
                 CREATE TABLE journal (line text);
-                INSERT INTO people VALUES (1, '2020-01-01', 5);
+                INSERT INTO people VALUES (1, '2020-01-01', 5, 'first');
                 INSERT INTO jars VALUES (1, 0);
                 """),
         ],
@@ -36,6 +36,7 @@ public sealed class Habits(TestDatabase database) : IClassFixture<Pantry>, IAsyn
     private WebApplication _app = null!;
     private Task _worker = Task.CompletedTask;
     private Task? _refresh;
+    private int _exports;
 
     public async ValueTask InitializeAsync()
     {
@@ -55,6 +56,14 @@ public sealed class Habits(TestDatabase database) : IClassFixture<Pantry>, IAsyn
         {
             await RunAsync("UPDATE people SET coins = coins - 1");
             await RunAsync("UPDATE jars SET beans = beans + 5");
+        });
+        visits.MapGet("/stock", () => RunAsync("SELECT beans FROM jars"));
+        visits.MapGet("/export", () => ExportAsync("SELECT beans FROM jars"));
+        _app.MapPost("/mapped/export", () => ExportAsync("UPDATE people SET seen = clock_timestamp(), coins = 5"));
+        _app.MapPost("/stamped", async () =>
+        {
+            await RunAsync("UPDATE people SET stamp = gen_random_uuid()");
+            await RunAsync("UPDATE jars SET beans = 9");
         });
         _app.MapPut("/jar", async () =>
         {
@@ -82,6 +91,7 @@ public sealed class Habits(TestDatabase database) : IClassFixture<Pantry>, IAsyn
     [InlineData("POST", "/visit/beans")]
     [InlineData("POST", "/visit/notes")]
     [InlineData("POST", "/visit/purchases")]
+    [InlineData("POST", "/stamped")]
     [InlineData("PUT", "/jar")]
     [InlineData("POST", "/refresh")]
     [InlineData("POST", "/logged")]
@@ -89,6 +99,28 @@ public sealed class Habits(TestDatabase database) : IClassFixture<Pantry>, IAsyn
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), path);
         (await _app.GetTestClient().SendAsync(request)).EnsureSuccessStatusCode();
+    }
+
+    [Theory]
+    [InlineData("GET", "/visit/stock")]
+    [InlineData("GET", "/visit/export")]
+    [InlineData("POST", "/mapped/export")]
+    public Task Only_visits(string method, string path) => Sends(method, path);
+
+    /// <summary>Fails while another export is running, as if both wrote one file.</summary>
+    private async Task<IResult> ExportAsync(string sql)
+    {
+        var isAlone = Interlocked.Increment(ref _exports) == 1;
+        try
+        {
+            await RunAsync(sql);
+            await RunAsync("SELECT seen FROM people");
+            return isAlone ? Results.Ok() : Results.InternalServerError();
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _exports);
+        }
     }
 
     private async Task AddAndLogErrorsAsync()

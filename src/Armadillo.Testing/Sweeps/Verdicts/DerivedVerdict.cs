@@ -146,7 +146,7 @@ internal sealed class DerivedVerdict
         var refusal = changesNothing
             ? Refusals.DescribeNoChange(allowed, _coverage)
             : Refusals.DescribeDisagreement(allowed, _rules.Disallow, _host.GetMask());
-        if (refusal is not null)
+        if (refusal is not null && !(changesNothing && _rules.WritesOnlyIgnoredData))
         {
             var cause = outcomes.Find(outcome => outcome.Exception is not null)?.Exception;
             throw new SweepException(_host.Mask(refusal.Text), [], cause) { Observation = _host.Mask(refusal.Observation) };

@@ -4,8 +4,8 @@ using Armadillo.Testing.Sweeps.Verdicts;
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>
-/// Takes the writes that the setting <c>SweepIgnore</c> covers out of what a request has done. They then make no request a writer, no two
-/// requests a pair, and no copy different from its original.
+/// Takes the writes that the setting <c>SweepIgnore</c> covers out of what a request has done. They then make no two requests a pair, and
+/// no copy different from its original. A request without other writes is swept only for its responses.
 /// </summary>
 internal static class IgnoredWrites
 {
@@ -30,6 +30,10 @@ internal static class IgnoredWrites
 
         return kept;
     }
+
+    /// <summary>Returns whether <see cref="Remove"/> has taken out a write that has had an effect.</summary>
+    public static bool HasRemovedEffect(IEnumerable<LoggedRequest> statements, IEnumerable<LoggedRequest> kept) =>
+        kept.Count(statement => statement.HasEffect) < statements.Count(statement => statement.HasEffect);
 
     /// <summary>
     /// Returns the shapes of the writes that the data shows to be ignored. Some mappers write all columns of a row, whichever has changed.

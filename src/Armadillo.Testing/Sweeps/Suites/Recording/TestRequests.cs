@@ -182,11 +182,11 @@ internal sealed class TestRequests(
         var statements = IgnoredWrites.Remove(traffic.Statements, statement => ledger.Ignored.CoversWrites(statement.Request));
         var original = new RequestRun(captured.Status.ToString(CultureInfo.InvariantCulture), captured.User, statements)
         {
-            HasIgnoredWrites = statements.Count < traffic.Statements.Count,
+            HasIgnoredWrites = IgnoredWrites.HasRemovedEffect(traffic.Statements, statements),
             HousekeepingEffects = traffic.HousekeepingEffects.FindAll(statement => !ledger.Ignored.CoversWrites(statement.Request)),
             DataBefore = state.ServerWithoutCheckpoint is null ? new Dictionary<DataColumn, string>() : state.Digest,
         };
-        var isRefused = captured.Status is >= 400 and < 500;
+        var mayWrite = !LiveRequest.HasSafeMethod(captured) || captured.Status is >= 400 and < 500;
         var mayRace = captured is { Status: < 400, Obstacle: null } && traffic.Statements.Count > 0
             && ledger.Sweeps.Contains(SweepKinds.Races);
         if (!ledger.Includes(LiveRequest.NameRoute(captured)) && !original.HasEffect)
@@ -205,7 +205,7 @@ internal sealed class TestRequests(
         {
             LeaveOut(captured, captured.Obstacle ?? "it was still running when its test went on", onlyIfUnsafe: false);
         }
-        else if (!original.HasEffect && (captured.Route is null || (LiveRequest.HasSafeMethod(captured) && !isRefused && !mayRace)))
+        else if (!original.HasEffect && (captured.Route is null || !(mayWrite || mayRace || original.NeedsSweep)))
         {
             ledger.AddWithoutWrite(captured.Route, original.Status);
         }
@@ -248,7 +248,7 @@ internal sealed class TestRequests(
                 return false;
             }
 
-            if (request.Original.HasEffect)
+            if (request.Original.NeedsSweep)
             {
                 request.Previous = _writers.LastOrDefault();
                 _writers.Add(request);

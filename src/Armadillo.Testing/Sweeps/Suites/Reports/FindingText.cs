@@ -68,11 +68,7 @@ internal static class FindingText
     {
         if (group.Sweeps.All(sweep => sweep.IgnoreOffer.Count > 0))
         {
-            var patterns = group.Sweeps.SelectMany(sweep => sweep.IgnoreOffer).Distinct().ToList();
-            text.Append("\nNothing but ").AppendJoin(" and ", patterns).Append(" differs. If nobody relies on that, as with a log, ")
-                .Append("metrics or the time of the last visit, add this line to armadillo.json. It hides every bug there, and no other:")
-                .Append($"\n  \"{nameof(ArmadilloOptions.SweepIgnore)}\": [")
-                .AppendJoin(", ", patterns.Select(SweepText.Quote)).Append(']');
+            AppendIgnoreOffer(text, group);
         }
 
         const string Setting = nameof(ArmadilloOptions.SweepCallerRepeats);
@@ -84,6 +80,22 @@ internal static class FindingText
         {
             text.Append("\nIf your callers repeat a request that has failed, this line in armadillo.json makes such findings warnings:")
                 .Append($"\n  \"{Setting}\": true");
+        }
+    }
+
+    private static void AppendIgnoreOffer(StringBuilder text, FindingGroup group)
+    {
+        const string Variable = "ARMADILLO_SWEEP_IGNORE";
+        var offered = group.Sweeps.SelectMany(sweep => sweep.IgnoreOffer).Distinct().ToList();
+        var all = group.Shown.AlreadyIgnored.Union(offered).ToList();
+        text.Append("\nNothing but ").AppendJoin(" and ", offered).Append(" differs. If nobody relies on that, as with a log, ")
+            .Append("a concurrency stamp or the time of the last visit, set this in armadillo.json. ")
+            .Append("It hides every bug in that data; responses and all other data are still compared:")
+            .Append($"\n  \"{nameof(ArmadilloOptions.SweepIgnore)}\": [").AppendJoin(", ", all.Select(SweepText.Quote)).Append(']');
+        if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 })
+        {
+            text.Append($"\nIn this run, an environment variable overrides that file, so change it too:\n  {Variable}='")
+                .AppendJoin(';', all).Append('\'');
         }
     }
 

@@ -62,6 +62,9 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
     /// <summary>The values of the setting <c>SweepIgnore</c> that the report offers against it.</summary>
     public IReadOnlyList<string> IgnoreOffer { get; init; } = [];
 
+    /// <summary>The values that the setting has in this run. An offered line replaces them, so it must repeat them.</summary>
+    public IReadOnlyList<string> AlreadyIgnored { get; init; } = [];
+
     /// <summary>The entries that would accept its findings.</summary>
     public IReadOnlyList<AcceptedFinding> Findings { get; init; } = [];
 

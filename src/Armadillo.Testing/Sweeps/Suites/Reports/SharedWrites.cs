@@ -44,7 +44,7 @@ internal static class SharedWrites
         {
             Cause = part.Cause is not null && all.TrueForAll(other => other.Cause == part.Cause) ? part.Cause : write.Key,
             Title = hasOwnTitle ? $"write to {string.Join(" and ", write.Patterns)} that stays when the request fails" : part.Title,
-            IgnoreOffer = (isBesideWork && !write.ChangesNumber) || write.IsLog ? write.Patterns : [],
+            IgnoreOffer = (isBesideWork && !write.ChangesNumber) || write.IsLog ? write.Patterns : part.IgnoreOffer,
         };
     }
 }

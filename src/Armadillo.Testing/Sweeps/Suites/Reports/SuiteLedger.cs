@@ -103,8 +103,8 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     {
         lock (_lock)
         {
-            HasWorkForOtherShards |= request is { Original.HasEffect: true, Obstacle: null };
-            CountForOtherShard(request.Route, mayHaveWritten: request.Original.HasEffect);
+            HasWorkForOtherShards |= request is { Original.NeedsSweep: true, Obstacle: null };
+            CountForOtherShard(request.Route, mayHaveWritten: request.Original.NeedsSweep);
         }
     }
 
@@ -223,7 +223,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     {
         Call.LikeHousekeeping => "before it responded, it wrote only what the application also writes in the background",
         Call.WithoutChange => "its writes changed no data",
-        Call.WithIgnoredWrites => "it wrote only what SweepIgnore names",
+        Call.WithIgnoredWrites => "it wrote only what SweepIgnore names, and no copy of it did the same",
         Call.WithoutWrite => "it wrote nothing to an observed server before it responded",
         Call.Refused => "each request to it got an error and wrote nothing",
         Call.WithoutServer => "its application uses no observed server of a fixture",

@@ -102,6 +102,7 @@ internal sealed class CopyProbe
         var statements = IgnoredWrites.Remove(traffic.Statements, statement => _ignored.CoversWrites(statement.Request));
         return new CopyRun(outcome.Status, user, statements)
         {
+            HasIgnoredWrites = IgnoredWrites.HasRemovedEffect(traffic.Statements, statements),
             IgnoredShapes = IgnoredWrites.FindShapes(result, compared),
             HousekeepingEffects = traffic.HousekeepingEffects,
             Changes = compared.Rows,

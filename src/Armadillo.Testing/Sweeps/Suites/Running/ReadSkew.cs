@@ -19,7 +19,7 @@ internal static class ReadSkew
     /// <returns>The same finding unless it is read skew.</returns>
     public static RouteSweep Classify(RouteSweep sweep, List<FindingException> findings, List<LiveRequest> requests)
     {
-        var reader = requests.FindIndex(request => !request.Original.HasEffect);
+        var reader = requests.Count == 1 ? -1 : requests.FindIndex(request => !request.Original.HasEffect);
         if (reader < 0 || findings.Count == 0 || !findings.TrueForAll(finding => IsSkew(finding, SweepActions.GetLetter(reader))))
         {
             return sweep;

@@ -29,7 +29,7 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
     {
         var sweep = new RouteSweep([.. requests.Select(request => request.Route)], kind, RouteVerdict.Passed, "");
         var collected = new CollectedFindings(finding => FindingSignature.Of(finding, areCopies: requests.Count == 1));
-        var rules = new VerdictRules { SharedIgnore = ledger.Ignored };
+        var rules = new VerdictRules { SharedIgnore = ledger.Ignored, WritesOnlyIgnoredData = requests is [{ IsSweptForResponses: true }] };
         var subject = new SweepSubject(requests.ConvertAll(CreateAction), Application: null, rules)
         {
             IsKnownToBeQuiet = isQuiet,
@@ -169,7 +169,8 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         {
             Verdict = verdict,
             Warning = isWarning ? RetryWarning : null,
-            IgnoreOffer = isAboutFakes ? [.. calls.Select(call => call.Server).Distinct()] : [],
+            IgnoreOffer = isAboutFakes ? [.. calls.Select(call => call.Server).Distinct()] : ListStamps(report),
+            AlreadyIgnored = ledger.Ignored.Patterns,
             Text = report.Message,
             Cause = report.Cause,
             Title = report.Title ?? (isAboutFakes ? NameWrongCall(calls[0]) : null),
@@ -181,6 +182,14 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
             PartsByWrite = [.. report.PartsByWrite.Select(part => ToFinding(sweep, part, requests))],
         };
         return ReadSkew.Classify(result, findings, requests);
+    }
+
+    /// <returns>Nothing unless ignoring the columns removes each failure of the report.</returns>
+    private List<string> ListStamps(SweepException report)
+    {
+        var stamps = report.Failures.Select(failure => failure is FindingException found ? StampColumns.Find(found.Judgement) : [])
+            .ToList();
+        return stamps.Exists(columns => columns.Count == 0) ? [] : [.. stamps.SelectMany(columns => columns).Distinct().Select(host.Mask)];
     }
 
     private AcceptedFinding ToEntry(RouteSweep sweep, FindingException finding) =>

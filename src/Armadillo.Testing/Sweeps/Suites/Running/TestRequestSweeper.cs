@@ -32,7 +32,7 @@ internal sealed class TestRequestSweeper(string id, TestRequests requests, TestS
         var checkpoints = new List<Checkpoint>();
         try
         {
-            var willReplay = !runner.IsOutOfTime && (selection.HasWriters || pending.Exists(request => request.Original.HasEffect));
+            var willReplay = !runner.IsOutOfTime && (selection.HasWriters || pending.Exists(request => request.Original.NeedsSweep));
             if (restoreAfterwards && willReplay && await TrySaveAsync(checkpoints).ConfigureAwait(false) is { } failure)
             {
                 selection.LeaveOut(pending, failure);

@@ -40,6 +40,11 @@ internal sealed record CopyRun(string Status, string User, IReadOnlyList<LoggedR
         _ => false,
     };
 
+    /// <summary>Whether it has succeeded, and its statements or its data show that all that it has written is ignored.</summary>
+    public bool HasChangedOnlyIgnoredData => (HasIgnoredWrites || IgnoredShapes.Count > 0) && Status is ['2' or '3', ..]
+        && Changes.Count == 0
+        && !IgnoredWrites.Remove(Statements, sent => IgnoredShapes.Contains(sent.Shape)).Exists(sent => sent.HasEffect);
+
     /// <summary>Describes its way without values: its status, its statements with their outcomes, and its changes.</summary>
     public string DescribeBehavior()
     {

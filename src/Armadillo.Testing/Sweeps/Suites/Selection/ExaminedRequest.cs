@@ -42,17 +42,7 @@ internal sealed class ExaminedRequest
     public static async Task<ExaminedRequest> ExamineAsync(RecordedRequest request, ISweepRunner runner)
     {
         var original = request.Original;
-        var copies = await runner.SendAsync(request, [request, request]).ConfigureAwait(false);
-        if (copies[0].User != original.User)
-        {
-            request.KeepsUser = true;
-            var asSameUser = await runner.SendAsync(request, [request, request]).ConfigureAwait(false);
-
-            // A registration signs in a new user each time, and may refuse a caller who is signed in already.
-            request.KeepsUser = asSameUser[0].Status == original.Status;
-            copies = request.KeepsUser ? asSameUser : copies;
-        }
-
+        var copies = await SendTwiceAsync(request, runner).ConfigureAwait(false);
         if (copies[0].Status != original.Status)
         {
             return LeftOut(request, Describe(request, $"it got {original.Status}, and its copy {copies[0].Status}"));
@@ -72,14 +62,20 @@ internal sealed class ExaminedRequest
         }
 
         request.Original = own;
-        var comparison = await CompareAsync(request, copies[0], runner).ConfigureAwait(false);
-        var difference = request.KeepsUser && copies[0].User != original.User ? "its copy runs as another user" : comparison.Describe();
-        difference ??= request.HasClockMoved ? "the application's TimeProvider was moved after it" : request.Blindness;
-        return new ExaminedRequest(request, copies)
+        return await CompareWithCopiesAsync(request, copies, runner).ConfigureAwait(false);
+    }
+
+    /// <summary>Examines a request that has written only ignored data. It gets no copies unless they do the same.</summary>
+    public static async Task<ExaminedRequest> ExamineForResponsesAsync(RecordedRequest request, ISweepRunner runner)
+    {
+        var sent = await SendTwiceAsync(request, runner).ConfigureAwait(false);
+        var copies = sent.Select(copy => OwnStatements.OfCopy(copy, request.Original)).ToList();
+        if (copies[0].Status != request.Original.Status || !copies[0].HasChangedOnlyIgnoredData)
         {
-            Gap = difference is null ? null : Describe(request, difference),
-            MissingReads = comparison.MissingReads,
-        };
+            return WithoutWrite(request);
+        }
+
+        return await CompareWithCopiesAsync(request, copies, runner).ConfigureAwait(false);
     }
 
     /// <summary>Returns whether a run has the status and the effects of the original.</summary>
@@ -93,6 +89,37 @@ internal sealed class ExaminedRequest
     /// <summary>Returns the effects that the original and its copy have in common.</summary>
     public IEnumerable<LoggedRequest> ListRepeatedEffects() =>
         Request.Original.Effects.IntersectBy(Copies.Take(1).SelectMany(copy => copy.Effects).Select(effect => effect.Shape), e => e.Shape);
+
+    private static async Task<IReadOnlyList<CopyRun>> SendTwiceAsync(RecordedRequest request, ISweepRunner runner)
+    {
+        var original = request.Original;
+        var copies = await runner.SendAsync(request, [request, request]).ConfigureAwait(false);
+        if (copies[0].User != original.User)
+        {
+            request.KeepsUser = true;
+            var asSameUser = await runner.SendAsync(request, [request, request]).ConfigureAwait(false);
+
+            // A registration signs in a new user each time, and may refuse a caller who is signed in already.
+            request.KeepsUser = asSameUser[0].Status == original.Status;
+            copies = request.KeepsUser ? asSameUser : copies;
+        }
+
+        return copies;
+    }
+
+    private static async Task<ExaminedRequest> CompareWithCopiesAsync(
+        RecordedRequest request, IReadOnlyList<CopyRun> copies, ISweepRunner runner)
+    {
+        var original = request.Original;
+        var comparison = await CompareAsync(request, copies[0], runner).ConfigureAwait(false);
+        var difference = request.KeepsUser && copies[0].User != original.User ? "its copy runs as another user" : comparison.Describe();
+        difference ??= request.HasClockMoved ? "the application's TimeProvider was moved after it" : request.Blindness;
+        return new ExaminedRequest(request, copies)
+        {
+            Gap = difference is null ? null : Describe(request, difference),
+            MissingReads = comparison.MissingReads,
+        };
+    }
 
     /// <summary>A worker may have done the only write of a request that has succeeded, and remember that when its copy comes.</summary>
     private static bool MayHaveHandedOver(RecordedRequest request) => request is { IsSafeMethod: false, Original.Status: ['2' or '3', ..] }

@@ -9,8 +9,14 @@ internal record RequestRun(string Status, string User, IReadOnlyList<LoggedReque
     /// <summary>The effects that were left out of the statements, because the idle system has them too.</summary>
     public IReadOnlyList<LoggedRequest> HousekeepingEffects { get; init; } = [];
 
-    /// <summary>Whether writes were left out of the statements, because the setting <c>SweepIgnore</c> covers them.</summary>
+    /// <summary>Whether effects were left out of the statements, because the setting <c>SweepIgnore</c> covers them.</summary>
     public bool HasIgnoredWrites { get; init; }
+
+    /// <summary>Whether it has succeeded, and has had no effects but ignored ones.</summary>
+    public bool HasOnlyIgnoredWrites => HasIgnoredWrites && !HasEffect && Status is ['2' or '3', ..];
+
+    /// <summary>Whether it is swept by itself, for its data or only for its responses.</summary>
+    public bool NeedsSweep => HasEffect || HasOnlyIgnoredWrites;
 
     /// <summary>A digest of each column before it. It is empty when checkpoints guarantee the same data.</summary>
     public IReadOnlyDictionary<DataColumn, string> DataBefore { get; init; } = new Dictionary<DataColumn, string>();
@@ -62,6 +68,9 @@ internal class RecordedRequest(string route, RequestRun original)
 
     /// <summary>Whether its copies run as its user, because the application would sign in another by now.</summary>
     public bool KeepsUser { get; set; }
+
+    /// <summary>Whether its copies write only ignored data, so that their responses are all that a sweep can compare.</summary>
+    public bool IsSweptForResponses { get; set; }
 
     /// <summary>Whether its test has moved the application's clock after it, so that a copy may decide otherwise.</summary>
     public virtual bool HasClockMoved => false;

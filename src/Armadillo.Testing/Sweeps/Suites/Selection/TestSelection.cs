@@ -176,9 +176,18 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     private async Task SweepAloneAsync(ExaminedRequest examined)
     {
         var request = examined.Request;
-        var hasWork = examined.IsWriter && !examined.Copies.All(copy => copy.HasChangedNothing);
         try
         {
+            // In pairs, such a request remains a reader.
+            if (request is { Original.HasOnlyIgnoredWrites: true, Obstacle: null })
+            {
+                examined = FindReasonToStop(request) is { } stop
+                    ? ExaminedRequest.LeftOut(request, stop)
+                    : await ExaminedRequest.ExamineForResponsesAsync(request, runner).ConfigureAwait(false);
+            }
+
+            request.IsSweptForResponses = examined.Copies is [{ HasChangedOnlyIgnoredData: true }, ..];
+            var hasWork = request.IsSweptForResponses || (examined.IsWriter && !examined.Copies.All(copy => copy.HasChangedNothing));
             var hasVerdict = hasWork && await selection
                 .SweepOnceAsync(examined.Kind, () => SweepAsync(Ledger.Sweeps, request, [examined], examined.Copies[0], isOptional: false))
                 .ConfigureAwait(false);

@@ -15,6 +15,8 @@ internal sealed class IgnoreList(IReadOnlyList<string> patterns)
 
     private readonly ConcurrentDictionary<string, bool> _matched = [];
 
+    public IReadOnlyList<string> Patterns => patterns;
+
     public IEnumerable<string> Matched => patterns.Where(_matched.ContainsKey);
 
     public IEnumerable<string> Unmatched => patterns.Except(_matched.Keys);

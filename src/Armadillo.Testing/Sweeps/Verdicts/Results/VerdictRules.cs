@@ -11,6 +11,9 @@ internal sealed record VerdictRules
     /// <summary>Takes the place of <see cref="Ignore"/> where several sweeps note together which patterns have matched.</summary>
     public IgnoreList? SharedIgnore { get; init; }
 
+    /// <summary>Whether the actions are known to write only ignored data, so that their responses are enough for a verdict.</summary>
+    public bool WritesOnlyIgnoredData { get; init; }
+
     /// <summary>The findings that do not fail the sweep.</summary>
     public SweepFindings Allow { get; init; }
 

@@ -6,6 +6,7 @@ namespace Armadillo.Testing.MariaDb;
 
 /// <summary>A migrated database that belongs to one test. Tests that ask for one run in parallel on the same server.</summary>
 /// <remarks>
+/// <para>To run a statement, call the methods of <see cref="MariaDbQueryTargetExtensions"/>.</para>
 /// <para>
 /// A <c>TestMariaDb</c> is loaded from a dump of the migrated main database, with its character set, tables, history, sequences, views,
 /// routines, triggers, events and privileges. Where a definition names the main database, the name is replaced with that of the copy,
@@ -19,7 +20,7 @@ namespace Armadillo.Testing.MariaDb;
 /// </remarks>
 /// <param name="Name">The name of the database.</param>
 /// <param name="ConnectionString">The connection string for MySqlConnector and MySql.Data.</param>
-public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncDisposable, IRecordableResource
+public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncDisposable, IRecordableResource, IMariaDbQueryTarget
 {
     private readonly Instance? _server;
     private Func<Task>? _dropAsync;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.ArangoDb;
@@ -33,6 +34,11 @@ public abstract class ArangoFixture<TSpec, TTopology> : TopologyFixture<TSpec>
         var spec = base.CreateSpec(services);
         return _migrations.Count == 0 ? spec : spec with { Migrations = [.. _migrations, .. spec.Migrations] };
     }
+
+    /// <inheritdoc/>
+    protected sealed override IReadOnlyList<string> FindDroppedMigrations(TSpec created, TSpec configured) =>
+        // An override of CreateSpec may have left out those of the constructor already.
+        SpecEquality.FindMissing(_migrations.Union(created.Migrations ?? []), configured.Migrations, migration => migration.Name);
 
     /// <inheritdoc/>
     protected sealed override void ConfigureKitServices(IServiceCollection services) => services.AddArangoDb();

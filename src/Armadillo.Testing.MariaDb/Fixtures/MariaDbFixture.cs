@@ -48,4 +48,8 @@ public class MariaDbFixture : TopologyFixture<MariaDbSpec>
         var spec = base.CreateSpec(services);
         return spec with { Migrations = [.. spec.Migrations, .. _migrations] };
     }
+
+    /// <inheritdoc/>
+    protected sealed override IReadOnlyList<string> FindDroppedMigrations(MariaDbSpec created, MariaDbSpec configured) =>
+        SpecEquality.FindMissing(created.Migrations, configured.Migrations, migration => migration.Name);
 }

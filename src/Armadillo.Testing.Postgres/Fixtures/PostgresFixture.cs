@@ -52,6 +52,10 @@ public class PostgresFixture : TopologyFixture<PostgresSpec>
     }
 
     /// <inheritdoc/>
+    protected sealed override IReadOnlyList<string> FindDroppedMigrations(PostgresSpec created, PostgresSpec configured) =>
+        SpecEquality.FindMissing(created.Migrations, configured.Migrations, migration => migration.Name);
+
+    /// <inheritdoc/>
     protected override object? FindConstructorArgument(Type type) => type == typeof(PostgresServer) ? Server : base.FindConstructorArgument(type);
 
     /// <inheritdoc/>

@@ -343,6 +343,12 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         return _initialSpec is null ? services.GetConfiguredSpec<TSpec>() : (TSpec)SystemSettings.ApplyToServer(services, _initialSpec);
     }
 
+    /// <summary>Returns the names of the fixture's migrations that will not run, for a warning. Kits override this method.</summary>
+    /// <param name="created">The result of <see cref="CreateSpec"/>.</param>
+    /// <param name="configured">The result of <see cref="Configure"/>.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    protected virtual IReadOnlyList<string> FindDroppedMigrations(TSpec created, TSpec configured) => [];
+
     /// <summary>Adds what a kit's fixture needs, before <see cref="ConfigureServices"/>.</summary>
     protected virtual void ConfigureKitServices(IServiceCollection services)
     {
@@ -412,9 +418,36 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             return spec!;
         }
 
+        WarnOfDroppedMigrations(FindDroppedMigrations(created, spec));
         var configuration = services.GetRequiredService<ArmadilloConfiguration>();
         return ServerChoices.PreferCode(spec, isConfigured: property =>
             configuration.HasValueFor(spec, property.Name) && Equals(property.GetValue(spec), property.GetValue(created)));
+    }
+
+    private void WarnOfDroppedMigrations(IReadOnlyList<string> names)
+    {
+        const int MaxShown = 5;
+        if (names.Count == 0)
+        {
+            return;
+        }
+
+        var shown = string.Join(", ", names.Take(MaxShown).Select(name => $"'{name}'"));
+        if (names.Count > MaxShown)
+        {
+            shown += $" and {names.Count - MaxShown} more";
+        }
+
+        var warning = $"[{GetType().Name}] warning: these migrations do not run, because the fixture replaces the spec's list: {shown}. "
+            + "To keep them, write Migrations = [.. spec.Migrations, …] in Configure. Otherwise, do not pass them to the fixture.";
+        if (_access.Host.AssemblyRun is { } run)
+        {
+            run.WarnOnce(warning);
+        }
+        else
+        {
+            ConsoleLine.WriteAlways(warning);
+        }
     }
 
     private Task StopAsync()

@@ -14,6 +14,21 @@ public static class SpecEquality
     public static bool AreEqual<TSpec>(TSpec spec, TSpec? other)
         where TSpec : class => Fingerprint.AreEqual(spec, other);
 
+    /// <summary>Returns the names of the items, such as migrations, for which a later list has none with equal name and content.</summary>
+    public static IReadOnlyList<string> FindMissing<TItem>(IEnumerable<TItem>? earlier, IEnumerable<TItem>? later, Func<TItem, string> name)
+        where TItem : class
+    {
+        // A null is reported when the spec is validated.
+        var kept = (later ?? []).OfType<TItem>().ToLookup(name);
+        return [.. (earlier ?? []).OfType<TItem>().Where(item => !IsKept(item)).Select(name)];
+
+        bool IsKept(TItem item)
+        {
+            var candidates = kept[name(item)];
+            return candidates.Any(other => ReferenceEquals(item, other)) || candidates.Any(other => AreEqual(item, other));
+        }
+    }
+
     /// <summary>
     /// Returns a key for caching a result between runs. It covers the current content of a value, the code that it calls, what that code
     /// has captured, and the files that its texts name.

@@ -35,8 +35,6 @@ main() {
     test_basic_tier
     test_extended_tier
   else
-    # The first build of a clone skips the analyzers, so running them in the second would compile everything again.
-    export RunAnalyzersDuringBuild=${RunAnalyzersDuringBuild:-false}
     test_basic_tier
   fi
   finish 0

@@ -10,7 +10,7 @@ namespace Armadillo.Testing;
 /// <example>
 /// <code>
 /// [AllowDiskFaults]
-/// public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+/// public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 /// </code>
 /// </example>
 [AttributeUsage(AttributeTargets.Class)]

@@ -18,7 +18,7 @@ namespace Armadillo.Testing;
 /// <example>
 /// <code>
 /// [AllowLinkFaults]
-/// public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+/// public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 /// </code>
 /// </example>
 [AttributeUsage(AttributeTargets.Class)]

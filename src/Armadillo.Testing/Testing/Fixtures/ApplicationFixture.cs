@@ -9,11 +9,6 @@ namespace Armadillo.Testing;
 /// A fixture that runs your own .NET application as a process, with the servers that it uses. The executable, port, settings and readiness
 /// come from the project reference. The application keeps running between tests, and its data is restored after each of them.
 /// </summary>
-/// <example>
-/// <code>
-/// public sealed class Shop() : ApplicationFixture&lt;Program&gt;(Migration.FromDirectory("migrations"));
-/// </code>
-/// </example>
 /// <typeparam name="TProgram">Any type of the application's project, usually <c>Program</c>.</typeparam>
 [ExclusiveAccess]
 [EditorBrowsable(EditorBrowsableState.Never)]

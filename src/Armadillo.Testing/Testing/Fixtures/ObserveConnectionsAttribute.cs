@@ -36,7 +36,7 @@ namespace Armadillo.Testing;
 /// <example>
 /// <code>
 /// [ObserveConnections]
-/// public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+/// public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 /// </code>
 /// </example>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly)]

@@ -10,7 +10,7 @@ namespace Armadillo.Testing;
 /// <example>
 /// <code>
 /// public sealed class Shop() : SystemFixture(
-///     new PostgresSpec { Name = "db", Migrations = [.. Migration.FromDirectory("migrations")] },
+///     new PostgresSpec { Name = "db", Migrations = [.. SqlMigration.FromDirectory("migrations")] },
 ///     new ApplicationSpec&lt;Program&gt;("web") { Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}" } });
 ///
 /// public sealed class OrderTests(Shop shop) : IClassFixture&lt;Shop&gt;

@@ -128,7 +128,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// </remarks>
     /// <example>
     /// <code>
-    /// private readonly PostgresFixture _postgres = new() { TestsShareData = true };
+    /// public override bool TestsShareData => true;
     /// </code>
     /// </example>
     public virtual bool TestsShareData { get; init; }

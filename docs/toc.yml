@@ -125,6 +125,8 @@
       href: reference/versions.md
     - name: Measurements
       href: reference/measurements.md
+    - name: Upgrading
+      href: reference/upgrading.md
     - name: Changelog
       href: ../CHANGELOG.md
 - name: Design

@@ -7,7 +7,7 @@ public sealed partial class LinkTests
     [Fact]
     public void Each_link_leads_to_a_file_and_a_heading_that_exist()
     {
-        var links = Page.AllNames.Concat(["CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "samples/README.md"])
+        var links = Page.AllNames.Concat(["CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "samples/README.md", "benchmarks/README.md"])
             .SelectMany(name => Link().Matches(ReadProse(name)).Select(link => (Page: name, Target: link.Groups["target"].Value)))
             .Where(link => !link.Target.Contains("://", StringComparison.Ordinal)).ToList();
 

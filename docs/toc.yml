@@ -115,6 +115,8 @@
       href: reference/glossary.md
     - name: Configuration
       href: reference/configuration.md
+    - name: Alternatives
+      href: reference/alternatives.md
     - name: Troubleshooting
       href: reference/troubleshooting.md
     - name: The armadillo command

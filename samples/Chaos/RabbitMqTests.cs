@@ -81,7 +81,7 @@ public sealed class RabbitMqTests(Consumers system, ITestOutputHelper output) : 
         await channel.BasicPublishAsync(exchange: "", queue, mandatory: true, Encoding.UTF8.GetBytes(message.Id), token);
 
     private Task<IConnection> ConnectAsync() =>
-        new ConnectionFactory { Uri = new(system["rabbitmq"].Access["connectionString"]) }.CreateConnectionAsync();
+        new ConnectionFactory { Uri = new(system.GetServer<RabbitMqServer>().ConnectionString) }.CreateConnectionAsync();
 
     private async Task<ChaosReport> KillConsumerAsync(string name)
     {

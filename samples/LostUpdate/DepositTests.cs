@@ -37,7 +37,7 @@ public sealed class DepositTests(BankSystem system, TestDatabase database) : ICl
         var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
             token => _bank.DepositAsync(10, token),
             token => _bank.DepositAsync(5, token),
-            invariant: token => AssertBalanceAsync("Accounts", token)));
+            new RaceOptions { Invariant = token => AssertBalanceAsync("Accounts", token) }));
 
         // A reads, B reads and writes, and A overwrites that.
         Assert.Equal(["ABBA"], failure.BrokenPoints);
@@ -49,7 +49,7 @@ public sealed class DepositTests(BankSystem system, TestDatabase database) : ICl
         var result = await system.SweepRacesAsync(
             token => _bank.DepositWithTokenAsync(10, token),
             token => _bank.DepositWithTokenAsync(5, token),
-            invariant: token => AssertBalanceAsync("VersionedAccounts", token));
+            new RaceOptions { Invariant = token => AssertBalanceAsync("VersionedAccounts", token) });
 
         // The same order, after which A notices the conflict, and reads and writes again.
         Assert.Contains("ABBAAA", result.Orders);

@@ -1,45 +1,34 @@
 using System.Net;
 using System.Net.Http.Json;
+using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
-using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace Library.Tests;
 
-// Each test has its own database with the documents of the folder data, so the tests of these classes run in parallel.
-#region docs/servers/arangodb.md
-public sealed class LibraryServer() : SingleServerFixture(ArangoMigration.FromDirectory("data"));
+/// <summary>Each test starts with the documents of the folder data. Classes that run in parallel have a server each.</summary>
+public sealed class LibraryServer() : WebFixture<Program>(
+    new SingleServerSpec { Name = "Library", Migrations = [ArangoMigration.FromDirectory("data")] });
 
-public sealed class LoanTests(TestDatabase database) : IClassFixture<LibraryServer>, IDisposable
+public sealed class LoanTests(LibraryServer library) : IClassFixture<LibraryServer>
 {
-    private readonly WebApplicationFactory<Program> _library = new WebApplicationFactory<Program>()
-        .WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Library", database.ConnectionString));
-
-    public void Dispose() => _library.Dispose();
-
     [Theory]
     [InlineData("ann", "bob")]
     [InlineData("bob", "ann")]
     public async Task A_book_is_lent_only_once(string first, string second)
     {
-        var client = _library.CreateClient();
+        var client = library.CreateClient();
 
         Assert.Equal(HttpStatusCode.Created, (await client.PostAsync($"/members/{first}/loans/emma", null)).StatusCode);
         Assert.Equal(HttpStatusCode.Conflict, (await client.PostAsync($"/members/{second}/loans/emma", null)).StatusCode);
     }
 }
-#endregion
 
-public sealed class MemberTests(TestDatabase database) : IClassFixture<LibraryServer>, IDisposable
+public sealed class MemberTests(LibraryServer library, ArangoServer server) : IClassFixture<LibraryServer>
 {
-    private readonly WebApplicationFactory<Program> _library = new WebApplicationFactory<Program>()
-        .WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Library", database.ConnectionString));
-
-    public void Dispose() => _library.Dispose();
-
     [Fact]
     public async Task A_member_sees_the_seeded_loan_and_a_new_one()
     {
-        var client = _library.CreateClient();
+        var client = library.CreateClient();
 
         await client.PostAsync("/members/bob/loans/emma", null);
 
@@ -49,9 +38,9 @@ public sealed class MemberTests(TestDatabase database) : IClassFixture<LibrarySe
     [Fact]
     public async Task An_unknown_member_gets_no_book()
     {
-        var response = await _library.CreateClient().PostAsync("/members/nobody/loans/emma", null);
+        var response = await library.CreateClient().PostAsync("/members/nobody/loans/emma", null);
 
         Assert.Equal(HttpStatusCode.NotFound, response.StatusCode);
-        Assert.Single(await database.QueryAsync("FOR loan IN loans RETURN loan"));
+        Assert.Single(await server.Database.QueryAsync("FOR loan IN loans RETURN loan"));
     }
 }

@@ -12,10 +12,10 @@ public sealed class OrderTests(OrderSystem shop, TestDatabase database) : IClass
     public async Task The_sweep_finds_the_lost_message_of_the_naive_version()
     {
         // This version has nothing that could recover.
-        var options = new SweepOptions { RecoveryTimeout = TimeSpan.Zero, StopAtFirstFailure = true };
+        var options = new SweepOptions { Invariant = AssertInvoicedAsync, RecoveryTimeout = TimeSpan.Zero, StopAtFirstFailure = true };
 
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => shop.SweepAsync(_web, token => PostAsync("/naive/orders", token), AssertInvoicedAsync, options));
+            () => shop.SweepAsync(_web, token => PostAsync("/naive/orders", token), options));
 
         Assert.Contains("after INSERT orders", failure.BrokenPoints);
         Assert.Contains("after INSERT orders: 1 orders, 0 invoices", failure.Message, StringComparison.Ordinal);
@@ -24,7 +24,9 @@ public sealed class OrderTests(OrderSystem shop, TestDatabase database) : IClass
     [Fact]
     public async Task The_request_the_relay_and_the_consumer_of_the_version_with_an_outbox_survive_every_crash()
     {
-        var points = await shop.SweepAsync(_web, token => PostAsync("/outbox/orders", token), AssertInvoicedAsync);
+        var options = new SweepOptions { Invariant = AssertInvoicedAsync };
+
+        var points = await shop.SweepAsync(_web, token => PostAsync("/outbox/orders", token), options);
 
         Assert.Superset(
             new HashSet<string>

@@ -23,7 +23,7 @@ public sealed class ApplicationTests(ShopApplication shop) : IClassFixture<ShopA
 
         Assert.Equal(HttpStatusCode.Created, answer.StatusCode);
         Assert.Equal("1", await shop["web"].HttpClient.GetStringAsync("/orders"));
-        await using var database = NpgsqlDataSource.Create(shop["db"].Access["connectionString"]);
+        await using var database = NpgsqlDataSource.Create(shop.GetServer<PostgresServer>().ConnectionString);
         Assert.Equal(quantity, await database.CreateCommand("SELECT quantity FROM orders WHERE id = 1").ExecuteScalarAsync());
     }
 }

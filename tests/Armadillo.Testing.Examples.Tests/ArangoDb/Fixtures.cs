@@ -5,16 +5,7 @@ using Armadillo.Testing.ArangoDb;
 namespace Examples.ArangoDb.Fixtures;
 
 #region docs/servers/arangodb.md
-public sealed class ShopServer : SingleServerFixture
-{
-    protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { ResetData = true };
-
-    protected override async Task OnStartedAsync(CancellationToken cancellationToken)
-    {
-        await Server.CreateCollectionAsync("products", cancellationToken: cancellationToken);
-        await Server.InsertAsync("products", new JsonObject { ["_key"] = "tea" }, cancellationToken: cancellationToken);
-    }
-}
+public sealed class ShopServer() : SingleServerFixture(ArangoMigration.FromFile("products.json"));
 
 public sealed class ProductTests(ShopServer shop) : IClassFixture<ShopServer>
 {
@@ -58,25 +49,8 @@ public sealed class FailoverCluster : ClusterFixture
 [CollectionDefinition("server")]
 public sealed class SharedServer : ICollectionFixture<ShopServer>;
 
-[CollectionDefinition("agency")]
-public sealed class SharedAgency : ICollectionFixture<AgencyFixture>;
-
 [CollectionDefinition("cluster")]
 public sealed class SharedCluster : ICollectionFixture<FailoverCluster>;
-
-[Collection("agency")]
-public sealed class ElectionTests(IAgency agency)
-{
-    [Fact]
-    public async Task Another_agent_takes_over()
-    {
-        var leader = await agency.WaitForLeaderAsync();
-
-        await leader.KillAsync();
-
-        Assert.NotSame(leader, await agency.WaitForLeaderAsync());
-    }
-}
 
 [Collection("cluster")]
 public sealed class ShardFailoverTests(ArangoCluster cluster)

@@ -4,13 +4,13 @@ using Armadillo.Testing.Postgres;
 namespace Examples.Data.SharedData;
 
 #region docs/start/migrating.md
-public sealed class ShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" })
+public sealed class SharedShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" })
 {
     public override bool TestsShareData => true;
 }
 #endregion
 
-public sealed class OrderTests(ShopHost shop) : IClassFixture<ShopHost>
+public sealed class OrderTests(SharedShopHost shop) : IClassFixture<SharedShopHost>
 {
     private static int _orderCount;
 

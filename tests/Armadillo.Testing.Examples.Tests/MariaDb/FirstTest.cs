@@ -1,6 +1,5 @@
 using Armadillo.Testing;
 using Armadillo.Testing.MariaDb;
-using MySqlConnector;
 
 namespace Examples.MariaDb.FirstTest;
 
@@ -12,11 +11,9 @@ public sealed class OrderTests(TestMariaDb database) : IClassFixture<Shop>
     [Fact]
     public async Task An_order_is_stored()
     {
-        await using var connection = new MySqlConnection(database.ConnectionString);
-        await connection.OpenAsync();
-        await using var insert = new MySqlCommand("INSERT INTO orders VALUES ('tea')", connection);
+        await database.ExecuteAsync("INSERT INTO orders VALUES (?)", ["tea"]);
 
-        Assert.Equal(1, await insert.ExecuteNonQueryAsync());
+        Assert.Equal("tea", await database.ExecuteScalarAsync<string>("SELECT product FROM orders"));
     }
 }
 #endregion

@@ -8,10 +8,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Examples.Postgres.ApplicationPerTest;
 
-public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
+public sealed class ShopDatabase() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
-#region docs/servers/applications.md
-public sealed class OrderTests(TestDatabase database, ITestRun test) : IClassFixture<Shop>, IDisposable
+#region docs/reference/alternatives.md
+public sealed class OrderTests(TestDatabase database, ITestRun test) : IClassFixture<ShopDatabase>, IDisposable
 {
     private readonly WebApplicationFactory<Program> _shop = new WebApplicationFactory<Program>().WithWebHostBuilder(builder => builder
         .UseSetting("ConnectionStrings:Shop", database.ConnectionString)

@@ -6,19 +6,18 @@ namespace Examples.Postgres.Faults;
 
 #region docs/faults/faults.md
 [AllowLinkFaults]
-public sealed class Till() : SystemFixture(
-    new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql("CREATE TABLE sales (id int)")] });
+public sealed class Till() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE sales (id int)"));
 
 public sealed class LostResponseTests(Till till, IFaults faults) : IClassFixture<Till>
 {
     [Fact]
     public async Task A_sale_is_stored_although_the_client_times_out()
     {
-        await using var source = NpgsqlDataSource.Create($"{till["db"].Access["connectionString"]};Command Timeout=1");
+        await using var source = NpgsqlDataSource.Create($"{till.ConnectionString};Command Timeout=1");
         await using var insert = source.CreateCommand("INSERT INTO sales VALUES (1)");
         await using var count = source.CreateCommand("SELECT count(*) FROM sales");
 
-        await using (await faults.DropResponsesAsync(till["db"].Connections.StartingAt("INSERT")))
+        await using (await faults.DropResponsesAsync(till.Server.Instance.Connections.StartingAt("INSERT")))
         {
             await Assert.ThrowsAsync<NpgsqlException>(() => insert.ExecuteNonQueryAsync());
         }

@@ -1,5 +1,7 @@
+using System.Net;
 using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
+using Armadillo.Testing.RequestFailures;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Npgsql;
 
@@ -7,7 +9,7 @@ namespace Examples.Postgres.Migrating;
 
 public sealed class FromTestcontainersTests
 {
-    #region docs/start/migrating.md
+    #region docs/reference/alternatives.md
     private readonly PostgresFixture _postgres = new() { InitialSpec = new() { Database = "shop", User = "clerk", Superuser = true } };
     #endregion
 
@@ -25,7 +27,7 @@ public sealed class FromTestcontainersTests
 
 public sealed class MigratesAtStartupTests
 {
-    #region docs/start/migrating.md
+    #region docs/reference/alternatives.md
     private readonly PostgresFixture _postgres = new()
     {
         BaselineApplication = db => new WebApplicationFactory<Program>()
@@ -62,3 +64,24 @@ public sealed class OwnResetTests(ShopHost shop) : IClassFixture<ShopHost>
         Assert.Equal("0", await client.GetStringAsync("/orders"));
     }
 }
+
+#region docs/start/migrating.md
+public sealed class OrderTests(ShopHost shop) : IClassFixture<ShopHost>
+{
+    [Fact]
+    public async Task A_deadlock_is_a_server_error()
+    {
+        await shop.Topology["Shop"].FailurePoints.SetAsync(Requests.Writing("orders"), PostgresErrors.Deadlock.Once());
+
+        Assert.Equal(HttpStatusCode.InternalServerError, (await shop.CreateClient().PostAsync("/orders", null)).StatusCode);
+    }
+
+    [Fact]
+    public async Task The_list_of_orders_takes_one_query()
+    {
+        var sent = await shop.RecordRequestsAsync(() => shop.CreateClient().GetStringAsync("/orders"));
+
+        sent.AssertAtMost(1, Requests.Reading());
+    }
+}
+#endregion

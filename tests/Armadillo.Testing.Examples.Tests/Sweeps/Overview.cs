@@ -31,10 +31,8 @@ public sealed class VoucherTests(Shop shop) : IClassFixture<Shop>
 }
 #endregion
 
-#region docs/sweeps/sweeps.md
 [ObserveConnections]
 public sealed class ObservedPostgres : PostgresFixture;
-#endregion
 
 public sealed class ObservedTests(ObservedPostgres postgres) : IClassFixture<ObservedPostgres>
 {
@@ -96,7 +94,7 @@ public sealed class PayoutTests(Shop shop) : IClassFixture<Shop>
 }
 #endregion
 
-#region docs/sweeps/sweeps.md
+#region docs/reference/alternatives.md
 public sealed class CreditTests(Shop shop) : IClassFixture<Shop>
 {
     private readonly HttpClient _client = shop["web"].HttpClient;
@@ -114,3 +112,17 @@ public sealed class CreditTests(Shop shop) : IClassFixture<Shop>
         invariant: (outcomes, _) => Task.FromResult(Assert.Single(outcomes, outcome => outcome.Value?.IsSuccessStatusCode == true)));
 }
 #endregion
+
+public sealed class InvariantTests(Shop shop) : IClassFixture<Shop>
+{
+    [Fact]
+    public async Task Every_redeemed_voucher_has_its_credit()
+    {
+        #region docs/sweeps/sweeps.md
+        var client = shop["web"].HttpClient;
+        await shop.SweepRacesAsync(
+            token => client.PostAsync("/vouchers/1/redeem", null, token),
+            new RaceOptions { Invariant = async token => Assert.Equal("0", await client.GetStringAsync("/vouchers/uncredited", token)) });
+        #endregion
+    }
+}

@@ -12,7 +12,7 @@ public sealed class RunningExampleTests
         "docs/servers/arangodb.md", "docs/servers/cluster.md", "docs/servers/agency.md", "docs/servers/applications.md",
         "docs/servers/recipes.md", "docs/servers/application-instances.md", "docs/data/recording-requests.md",
         "docs/sweeps/tutorial.md", "docs/sweeps/races.md", "docs/sweeps/lost-responses.md", "docs/sweeps/crash-sweep.md",
-        "docs/sweeps/sweeps.md", "docs/sweeps/verdicts.md", "docs/sweeps/sweep-details.md",
+        "docs/sweeps/sweeps.md", "docs/sweeps/verdicts.md", "docs/sweeps/sweep-details.md", "docs/reference/alternatives.md",
     ];
 
     [Theory]

@@ -144,6 +144,8 @@
       href: design/hooks.md
     - name: Rules for migration folders
       href: design/migration-rules.md
+    - name: Rules for injected errors
+      href: design/injected-errors.md
     - name: Scheduling
       href: design/scheduling.md
     - name: Masks and reference runs

@@ -3,7 +3,6 @@ using Armadillo.Testing.RabbitMq;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-#region docs/servers/recipes.md
 public abstract class ShopProcess(params ITopologySpec[] servers) : SystemFixture([.. servers, CreateApplication(servers)])
 {
     private static ApplicationSpec<Program> CreateApplication(ITopologySpec[] servers)
@@ -18,46 +17,47 @@ public abstract class ShopProcess(params ITopologySpec[] servers) : SystemFixtur
     }
 }
 
+#region docs/servers/recipes.md
 public sealed class EfCoreHost() : WebFixture<Program>(new PostgresSpec { Name = "efcore" });
+#endregion
 
 public sealed class EfCoreProcess() : ShopProcess(new PostgresSpec { Name = "efcore" });
-#endregion
 
 #region docs/servers/recipes.md
 public sealed class MassTransitHost() : WebFixture<Program>(new PostgresSpec { Name = "masstransit" }, new RabbitMqSpec { Name = "bus" });
+#endregion
 
 public sealed class MassTransitProcess() : ShopProcess(new PostgresSpec { Name = "masstransit" }, new RabbitMqSpec { Name = "bus" });
-#endregion
 
 #region docs/servers/recipes.md
 public sealed class WolverineHost() : WebFixture<Program>(
     new PostgresSpec { Name = "wolverine", ExcludeFromReset = ["wolverine_node*"] }, new RabbitMqSpec { Name = "bus" });
+#endregion
 
 public sealed class WolverineProcess() : ShopProcess(
     new PostgresSpec { Name = "wolverine", ExcludeFromReset = ["wolverine_node*"] }, new RabbitMqSpec { Name = "bus" });
-#endregion
 
 #region docs/servers/recipes.md
 public sealed class MartenHost() : WebFixture<Program>(
     new PostgresSpec { Name = "marten", KeepNewObjects = true, ExcludeFromReset = ["mt_events_sequence", "mt_event_progression"] });
+#endregion
 
 public sealed class MartenProcess() : ShopProcess(
     new PostgresSpec { Name = "marten", KeepNewObjects = true, ExcludeFromReset = ["mt_events_sequence", "mt_event_progression"] });
-#endregion
 
 #region docs/servers/recipes.md
 public sealed class HangfireHost() : WebFixture<Program>(
     new PostgresSpec { Name = "hangfire", ExcludeFromReset = ["hangfire.server", "hangfire.lock"] });
+#endregion
 
 public sealed class HangfireProcess() : ShopProcess(
     new PostgresSpec { Name = "hangfire", ExcludeFromReset = ["hangfire.server", "hangfire.lock"] });
-#endregion
 
 #region docs/servers/recipes.md
 public sealed class QuartzHost() : WebFixture<Program>(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
+#endregion
 
 public sealed class QuartzProcess() : ShopProcess(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
-#endregion
 
 /// <summary>Each test places an order, and must find that one alone.</summary>
 /// <param name="servers">The servers.</param>
@@ -84,6 +84,7 @@ public abstract class RecipeTests(TopologyFixture<SystemSpec> servers, HttpClien
     }
 }
 
+#region docs/servers/recipes.md
 public sealed class EfCoreHostTests(EfCoreHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: false), IClassFixture<EfCoreHost>;
 

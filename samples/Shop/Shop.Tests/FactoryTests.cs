@@ -1,15 +1,11 @@
 using System.Net;
 using System.Net.Http.Json;
-using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
 
 namespace Shop.Tests;
 
-/// <summary>The web application inside the test process. Its database is reset after each test.</summary>
-public sealed class ShopFactory() : WebFixture<Program>(
-    new PostgresSpec { Name = "Shop", Migrations = [.. SqlMigration.FromDirectory("migrations")] });
-
-public sealed class FactoryTests(ShopFactory shop, TestDatabase database) : IClassFixture<ShopFactory>
+/// <summary>Beside a web fixture, a <see cref="TestDatabase"/> is the database of its application.</summary>
+public sealed class FactoryTests(ShopHost shop, TestDatabase database) : IClassFixture<ShopHost>
 {
     [Theory]
     [InlineData("tea", 3, HttpStatusCode.Created)]

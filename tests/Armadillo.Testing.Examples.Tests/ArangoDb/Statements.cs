@@ -14,12 +14,10 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     [Fact]
     public async Task A_query_finds_an_inserted_document()
     {
-        #region docs/servers/cluster.md
         ArangoServer coordinator = cluster.Coordinators[0];
         await coordinator.CreateCollectionAsync("orders", new JsonObject { ["numberOfShards"] = 3 });
         await coordinator.InsertAsync("orders", new JsonObject { ["_key"] = "tea" });
         JsonArray keys = await coordinator.QueryAsync("FOR o IN orders RETURN o._key");
-        #endregion
 
         Assert.Equal("tea", (string?)Assert.Single(keys));
         await DeleteAsync("/_api/collection/orders");

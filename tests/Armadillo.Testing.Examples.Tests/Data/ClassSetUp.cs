@@ -80,7 +80,6 @@ public sealed class InvoiceTests(Club club) : IClassFixture<WithPrices>
     public void The_class_has_the_prices_and_one_member() => Assert.Equal(1L, club.Execute("SELECT count(*) FROM prices, members"));
 }
 
-#region docs/data/inference.md
 public sealed class WithCountries
 {
     private static bool _isSeeded;
@@ -96,7 +95,6 @@ public sealed class WithCountries
         club.Execute("INSERT INTO members VALUES ('Ada')");                   // for this class only
     }
 }
-#endregion
 
 [Collection("club")]
 public sealed class AddressTests(Club club) : IClassFixture<WithCountries>

@@ -4,7 +4,6 @@ namespace Examples.Postgres.Recovery;
 
 public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
 
-#region docs/servers/postgres.md
 public sealed class RecoveryTests(Shop shop) : IClassFixture<Shop>
 {
     [Fact]
@@ -17,4 +16,3 @@ public sealed class RecoveryTests(Shop shop) : IClassFixture<Shop>
         Assert.Equal(42, await database.ExecuteScalarAsync<int>("SELECT id FROM orders"));
     }
 }
-#endregion

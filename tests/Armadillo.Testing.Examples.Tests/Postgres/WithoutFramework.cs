@@ -10,10 +10,8 @@ public sealed class StartTests
     [Fact]
     public async Task The_server_is_reached_through_PgBouncer()
     {
-        #region docs/start/concepts.md
         await using var services = new ServiceCollection().AddArmadillo().AddPostgres().BuildServiceProvider();
         await using var server = await services.GetRequiredService<IPostgresStarter>().StartAsync(new PostgresSpec { PgBouncer = true });
-        #endregion
 
         await using var database = await server.CreateDatabaseAsync();
         await using var source = NpgsqlDataSource.Create(database.PooledConnectionString);

@@ -7,7 +7,6 @@ using Armadillo.Testing.Redis;
 
 namespace Examples.Readme.SeveralServers;
 
-#region README.md
 public sealed class Shop() : SystemFixture(
     new PostgresSpec { Name = "db", Migrations = [.. SqlMigration.FromDirectory("migrations")] },
     new RedisSpec { Name = "cache" },
@@ -28,7 +27,6 @@ public sealed class OrderTests(Shop shop) : IClassFixture<Shop>
         Assert.Equal(HttpStatusCode.Created, response.StatusCode);
     }
 }
-#endregion
 
 #region docs/faults/failure-points.md
 public sealed class CrashTests(Shop shop) : IClassFixture<Shop>

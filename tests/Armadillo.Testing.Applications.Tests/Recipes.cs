@@ -84,7 +84,6 @@ public abstract class RecipeTests(TopologyFixture<SystemSpec> servers, HttpClien
     }
 }
 
-#region docs/servers/recipes.md
 public sealed class EfCoreHostTests(EfCoreHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: false), IClassFixture<EfCoreHost>;
 

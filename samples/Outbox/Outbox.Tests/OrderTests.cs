@@ -12,13 +12,13 @@ public sealed class OrderTests(OrderSystem shop, TestDatabase database) : IClass
     public async Task The_sweep_finds_the_lost_message_of_the_naive_version()
     {
         // This version has nothing that could recover.
-        var options = new SweepOptions { Invariant = AssertInvoicedAsync, RecoveryTimeout = TimeSpan.Zero, StopAtFirstFailure = true };
+        var options = new SweepOptions { RecoveryTimeout = TimeSpan.Zero, StopAtFirstFailure = true };
 
         var failure = await Assert.ThrowsAsync<SweepException>(
             () => shop.SweepAsync(_web, token => PostAsync("/naive/orders", token), options));
 
         Assert.Contains("after INSERT orders", failure.BrokenPoints);
-        Assert.Contains("after INSERT orders: 1 orders, 0 invoices", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Writes to orders and queue without one transaction", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -115,6 +115,8 @@
       href: reference/glossary.md
     - name: Configuration
       href: reference/configuration.md
+    - name: Alternatives
+      href: reference/alternatives.md
     - name: Troubleshooting
       href: reference/troubleshooting.md
     - name: The armadillo command
@@ -125,6 +127,8 @@
       href: reference/versions.md
     - name: Measurements
       href: reference/measurements.md
+    - name: Upgrading
+      href: reference/upgrading.md
     - name: Changelog
       href: ../CHANGELOG.md
 - name: Design
@@ -140,6 +144,8 @@
       href: design/hooks.md
     - name: Rules for migration folders
       href: design/migration-rules.md
+    - name: Rules for injected errors
+      href: design/injected-errors.md
     - name: Scheduling
       href: design/scheduling.md
     - name: Masks and reference runs

@@ -15,16 +15,18 @@ public sealed class OrderTests(OrderSystem shop, TestDatabase database) : IClass
         var options = new SweepOptions { RecoveryTimeout = TimeSpan.Zero, StopAtFirstFailure = true };
 
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => shop.SweepAsync(_web, token => PostAsync("/naive/orders", token), AssertInvoicedAsync, options));
+            () => shop.SweepAsync(_web, token => PostAsync("/naive/orders", token), options));
 
         Assert.Contains("after INSERT orders", failure.BrokenPoints);
-        Assert.Contains("after INSERT orders: 1 orders, 0 invoices", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Writes to orders and queue without one transaction", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task The_request_the_relay_and_the_consumer_of_the_version_with_an_outbox_survive_every_crash()
     {
-        var points = await shop.SweepAsync(_web, token => PostAsync("/outbox/orders", token), AssertInvoicedAsync);
+        var options = new SweepOptions { Invariant = AssertInvoicedAsync };
+
+        var points = await shop.SweepAsync(_web, token => PostAsync("/outbox/orders", token), options);
 
         Assert.Superset(
             new HashSet<string>

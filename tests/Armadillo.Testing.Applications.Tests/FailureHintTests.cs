@@ -66,6 +66,18 @@ public sealed class FailureHintTests
     }
 
     [Fact]
+    public async Task A_denied_test_learns_the_line_that_gave_its_table_away()
+    {
+        var spec = new PostgresSpec { Migrations = [SqlMigration.FromSql($"{Orders};\nALTER TABLE orders OWNER TO postgres")] };
+        await using var tests = CreateSeries(spec);
+        await using var cured = CreateSeries(spec with { Superuser = true });
+
+        AssertHint("line 2 .*Superuser = true", await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Products)));
+        AssertHint("line 2 .*Superuser = true", await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Products)));
+        await cured.RunAsync(() => cured.Fixture.RunAsync(Products));
+    }
+
+    [Fact]
     public async Task A_test_whose_connection_was_ended_learns_by_which_test_and_why()
     {
         await using var tests = CreateSeries(new PostgresSpec());

@@ -33,6 +33,7 @@ public static class PostgresServiceCollectionExtensions
             .WithAdvice("permission denied to create extension", SuperuserAdvice)
             .WithAdvice("too many clients already", ConnectionAdvice)
             .WithAdvice("remaining connection slots are reserved", ConnectionAdvice)
+            .WithFailureHint(static (server, failure) => server.OwnerHint.ExplainFailure(failure))
             .WithActivityProbe(static server => server.Instance, static server => new PostgresProbe(server))
             .WithRecordReader(static server => server.Instance, static server => new Records.PostgresRecords(server))
             .WithResourceReader<TestDatabase>(static (server, database) =>

@@ -3,7 +3,7 @@ using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.FailureData;
 
-/// <summary>The rows of a new isolated resource, which all failed tests of a topology are compared with. They may run in parallel.</summary>
+/// <summary>The rows of a new isolated resource, with which the failed tests of a topology compare. They may run in parallel.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing that must be released.")]
 internal sealed class ResourceRows(TimeProvider time)
 {

@@ -1,4 +1,3 @@
-using Armadillo.Testing.Events;
 using Armadillo.Testing.Hints;
 using Armadillo.Testing.Kits;
 

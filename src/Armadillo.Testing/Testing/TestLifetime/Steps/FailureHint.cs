@@ -2,7 +2,6 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailureData;
 using Armadillo.Testing.Hints;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Logs;
 using Armadillo.Testing.Records;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -106,8 +106,10 @@ public sealed class FailureHintTests
         AssertHint("after test 5 has ended connections.*left open.*during test 4", await tests.RunFailingAsync(query.ExecuteScalarAsync));
 
         AssertNoHint(await tests.RunFailingAsync(() => shop.RunAsync("SELECT pg_terminate_backend(pg_backend_pid())")));
-        AssertNoHint(await tests.RunFailingAsync(() => shop.RunAsync(Misspelled)));
+        AssertNoHint(await tests.RunFailingAsync(() => throw new IOException("Broken pipe")));
         await tests.RunAsync(() => shop.RunAsync(query.CommandText));
+        await using var unopened = new NpgsqlConnection(shop.ConnectionString);
+        AssertNoHint(await tests.RunFailingAsync(() => unopened.BeginTransactionAsync().AsTask()));
     }
 
     [Fact]

@@ -38,7 +38,7 @@ internal sealed partial record OwnerStatement(string Script, int Line, string Cl
 
     private static IEnumerable<OwnerStatement> Parse(string script, string text)
     {
-        var matches = StatementOrComment().Matches(text).Where(match => !match.Groups["comment"].Success).ToList();
+        var matches = StatementOrComment().Matches(text).Where(match => !match.Groups["skipped"].Success).ToList();
         var (line, position) = (1, 0);
         var isFromDump = false;
         foreach (var (index, match) in matches.Index().Where(entry => entry.Item.Groups["role"].Success))
@@ -66,7 +66,7 @@ internal sealed partial record OwnerStatement(string Script, int Line, string Cl
         $$"""
         --\ (Data\ for\ )?Name:\ .*;\ Type:\ .*;\ Owner:\ (?<owner>[^;\r\n]*)
         |--\ PostgreSQL\ database\ dump\ complete
-        |(?<comment>--.*)
+        |(?<skipped>--.*|\nCOPY\ .*\ FROM\ stdin;(?s:.*?)(\n\\\.|\z))
         |\bALTER\s+(?!DATABASE\b)((MATERIALIZED|FOREIGN|LARGE)\s+)?\w+\s+(IF\s+EXISTS\s+)?(ONLY\s+)?
             ({{Identifier}}\.)*(?<name>(?>{{Identifier}}))[^;]{0,4000}?\b(?<clause>OWNER\s+TO\s+(?<role>{{Identifier}}))
         |\bCREATE\s+SCHEMA\s+(IF\s+NOT\s+EXISTS\s+)?(?<name>{{Identifier}})\s+(?<clause>AUTHORIZATION\s+(?<role>{{Identifier}}))

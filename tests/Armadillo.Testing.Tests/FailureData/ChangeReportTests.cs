@@ -62,6 +62,7 @@ public sealed class ChangeReportTests
     [InlineData("""{ "key": "ann:tokens_used", "value": 7 }""", "key=ann:tokens_used, value=7")]
     [InlineData("""{ "key": "tokens:ann", "value": 123456 }""", "key=tokens:ann, value=***")]
     [InlineData("""{ "pin_code": 1234, "tokens": [1234], "all_tokens": "a b" }""", "pin_code=***, tokens[0]=***, all_tokens=***")]
+    [InlineData("""{ "otp_tokens": "123456", "recovery_tokens": 83920174 }""", "otp_tokens=***, recovery_tokens=***")]
     public async Task Columns_keep_their_names_by_which_secrets_are_recognized(string row, string shown) =>
         Assert.EndsWith($"items  {shown}", await DescribeAsync([], [JsonElement.Parse(row)]), StringComparison.Ordinal);
 

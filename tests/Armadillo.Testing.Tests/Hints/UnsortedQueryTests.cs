@@ -1,4 +1,5 @@
 using Armadillo.Testing.Hints;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Tests.Hints;
 
@@ -13,6 +14,14 @@ public sealed class UnsortedQueryTests
     [InlineData("SELECT count(*) FROM products", false)]
     [InlineData("SELECT name FROM products_archive", false)]
     [InlineData("DELETE FROM products; SELECT 1", false)]
-    public void Only_a_query_that_returns_rows_as_they_are_stored_depends_on_their_order(string sql, bool depends) =>
-        Assert.Equal(depends, UnsortedQueries.DependsOnOrder(sql, "products", key: ["id"]));
+    [InlineData("SELECT id FROM products ORDER BY name", false)]
+    [InlineData("SELECT id FROM products ORDER BY 1", false)]
+    public void Only_a_query_that_returns_rows_as_they_are_stored_depends_on_their_order(string sql, bool depends)
+    {
+        var sample = new RecordTable("products", "public.products");
+        sample.Add("""{ "id": 1, "name": "tea", "price": 5 }""");
+        sample.Add("""{ "id": 2, "name": "rum", "price": 5 }""");
+
+        Assert.Equal(depends, UnsortedQueries.DependsOnOrder(sql, sample));
+    }
 }

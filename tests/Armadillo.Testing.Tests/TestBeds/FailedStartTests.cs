@@ -78,6 +78,37 @@ public sealed class FailedStartTests : IAsyncLifetime
         Assert.Equal(4 + 3, _startCount);
     }
 
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 4)]
+    public async Task The_failed_start_of_a_set_up_counts_only_if_none_of_its_tests_begins(bool runsTest, int startCount)
+    {
+        for (var number = 1; number <= 4; number++)
+        {
+            var series = new ClassSeries<Seeded>(_tests, $"Class{number}");
+            await series.SetUpAsync(() => Assert.ThrowsAsync<TopologyStartException>(StartByHandAsync));
+            if (runsTest)
+            {
+                await series.RunAsync(() => Task.CompletedTask);
+            }
+
+            await series.EndAsync();
+        }
+
+        Assert.Equal(startCount, _startCount);
+    }
+
+    [Theory]
+    [InlineData("The Command Timeout expired before the operation completed.")]
+    [InlineData("ERROR:  canceling statement due to statement timeout")]
+    public async Task The_timeout_of_a_statement_may_be_bad_luck(string message)
+    {
+        _fail = () => _startCount == 1 ? new InvalidOperationException(message) : null;
+
+        Assert.NotNull(await StartAsAdapterAsync("servers"));
+        Assert.Null(await StartAsAdapterAsync("servers"));
+    }
+
     private static Task CountAndFailAsync()
     {
         _startCount++;

@@ -16,6 +16,13 @@ internal sealed partial class SecretFields(RecordTable table, IReadOnlyList<Fiel
         "tries", "usage", "version",
     ];
 
+    /// <summary>With one of these words, "tokens" are credentials and not a quantity.</summary>
+    private static readonly HashSet<string> _kindsOfToken =
+    [
+        "access", "activation", "auth", "backup", "confirmation", "device", "fa", "factor", "invite", "login", "mfa", "otp", "password",
+        "pin", "recovery", "refresh", "reset", "secret", "security", "session", "sms", "totp", "verification",
+    ];
+
     /// <summary>For a row that has the form of a setting or a cache entry: its names that are those of secrets.</summary>
     private readonly List<string> _secretNames = row.Any(field => IsValue(field.Name))
         ? [.. row.Where(field => !IsValue(field.Name)).Select(field => field.Value ?? "").Where(NamesSecret)]
@@ -46,7 +53,8 @@ internal sealed partial class SecretFields(RecordTable table, IReadOnlyList<Fiel
         }
 
         var words = Word().Matches(name.Split('.', ':', '/')[^1]).Select(word => word.Value.ToLowerInvariant()).ToList();
-        return words.Contains("tokens") || (words is [.., var last] && _countingWords.Contains(last));
+        var countsTokens = words.Contains("tokens") && !words.Exists(_kindsOfToken.Contains);
+        return countsTokens || (words is [.., var last] && _countingWords.Contains(last));
     }
 
     private static bool IsValue(string field) => Word().Matches(field.Split('.', '[')[0]) is [.., var last]

@@ -145,7 +145,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     private async Task RunStartAsync(bool needsOwnServers)
     {
         _isCallerStarting.Value = true;
-        var setUp = SetUpScope.Current;
+        var caller = FindCaller();
         SetUpScope.Leave();
         var outcome = FixtureState.Failed;
         try
@@ -153,12 +153,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             // A test may be the first to use the fixture, inside a transaction that migrations and seeds must not join.
             using var noTransaction = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
             var candidate = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers);
-            object? test = TestScope.Find(AssemblyRun);
-            var attempt = new StartAttempt(definition.Fixture.GetType(), candidate.Identity)
-            {
-                Test = test,
-                Caller = needsOwnServers ? test ?? (object?)setUp ?? AssemblyRun : test,
-            };
+            var attempt = new StartAttempt(definition.Fixture.GetType(), candidate.Identity) { Caller = caller };
             if (AssemblyRun?.FailedStarts.Find(attempt) is { } earlier)
             {
                 await ((IAsyncDisposable)candidate.TestBed.Services).DisposeAsync().ConfigureAwait(false);
@@ -178,6 +173,17 @@ internal sealed class FixtureHost(FixtureDefinition definition)
                 }
             }
         }
+    }
+
+    /// <inheritdoc cref="StartAttempt.Caller"/>
+    private object? FindCaller()
+    {
+        if (definition.Fixture.Owners.IsSupplied)
+        {
+            return null;
+        }
+
+        return TestScope.Find(AssemblyRun) ?? (object?)SetUpScope.Current?.SetUp ?? AssemblyRun;
     }
 
     private async Task AttemptStartAsync(StartAttempt attempt, TestBedCandidate candidate, bool needsOwnServers)

@@ -14,6 +14,9 @@ internal sealed class Disconnections
     /// <summary>Adds a clause that names the server, the test and the reason. The caller has the topology to itself.</summary>
     public void Add(string cause) => _causes = [cause, .. _causes.Take(MaxCauses - 1)];
 
+    /// <summary>Notes that a test has passed, so that a closed connection is no longer taken for the one that was lost.</summary>
+    public void ForgetLoss() => _causesOfLoss = [];
+
     public Hint? Explain(HintEvidence evidence)
     {
         if (evidence.HasLostOldConnection)

@@ -50,8 +50,8 @@ internal sealed record Hint(HintKind Kind, string Text)
 
     public static Hint RowOrder(string table, string server) => new(
         HintKind.RowOrder,
-        $"the order of the rows in {table} on {server} has changed in earlier tests, and this test has read them without sorting by "
-        + $"their key. {Limitations.RowOrderRemedy}");
+        $"the order of the rows in {table} on {server} has changed in earlier tests, and this test has read them without a unique "
+        + $"order. {Limitations.RowOrderRemedy}");
 }
 
 /// <summary>

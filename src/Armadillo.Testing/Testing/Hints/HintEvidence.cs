@@ -41,6 +41,9 @@ internal sealed partial class HintEvidence(
     /// <summary>The requests since the beginning of the test. Only those of Npgsql and of <see cref="HttpClient"/> are seen.</summary>
     public IEnumerable<ServerRequest> Requests => requests.Where(request => request.Number > earlierRequestCount && !request.IsOwn);
 
+    /// <summary>Whether the last request of the test has failed, so that the test did not get as far as a wrong result.</summary>
+    public bool EndsWithFailedRequest => Requests.LastOrDefault() is { HasFailed: true };
+
     public static bool Mentions(string text, string name) =>
         Regex.IsMatch(text, $@"(?<!\w){Regex.Escape(name)}(?!\w)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
 
@@ -61,10 +64,12 @@ internal sealed partial class HintEvidence(
     [GeneratedRegex(@"\b23505:|duplicate (key|entry)|unique constraint violated", RegexOptions.IgnoreCase)]
     private static partial Regex DuplicateKey();
 
+    /// <summary>Only the messages of drivers count, because a broken pipe or the end of a stream can be anything.</summary>
     [GeneratedRegex(
-        @"\b57P0[12]\b|Exception while (reading from|writing to) stream|Failed to read the result set|Lost connection to|has gone away"
-        + "|An incomplete response was received|Expected to read [0-9]+ header bytes|Connection reset by peer|Broken pipe"
-        + @"|forcibly closed by the remote host|\bSocket(Closed|Failure)\b|End of stream|CONNECTION_FORCED|receiving a message from the")]
+        @"\b57P0[12]\b|Exception while (reading from|writing to) stream|Failed to read the result set|server has gone away"
+        + @"|An incomplete response was received|Expected to read [0-9]+ header bytes|\bSocket(Closed|Failure)\b"
+        + "|AMQP close-reason.*(code=541|CONNECTION_FORCED|End of stream)"
+        + "|while (receiving a message from|sending a message to) the server")]
     private static partial Regex LostConnection();
 
     /// <summary>A timeout breaks a connection too, and <see cref="HttpClient"/> does not fail on a connection that has ended.</summary>

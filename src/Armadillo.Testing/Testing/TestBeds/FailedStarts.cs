@@ -1,16 +1,21 @@
 using System.Data.Common;
 using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Network;
 
 namespace Armadillo.Testing.TestBeds;
 
 /// <summary>Remembers the failed starts of a run, so that equal fixtures fail at once, with the first cause and its bundle.</summary>
-internal sealed class FailedStarts
+/// <param name="warnOnce">Shows a warning once in the run.</param>
+internal sealed partial class FailedStarts(Action<string> warnOnce)
 {
     /// <summary>How many starts in a row may fail by what looks like bad luck.</summary>
     private const int MaxUnluckyStarts = 3;
+
+    /// <summary>Code that starts a fixture may have prepared something for it, such as a file, so one failure proves too little.</summary>
+    private const int MaxStartsByCode = 2;
 
     private readonly Lock _lock = new();
     private readonly List<FailedStart> _failures = [];
@@ -24,15 +29,21 @@ internal sealed class FailedStarts
     {
         lock (_lock)
         {
-            var isRetry = attempt.Caller is { } caller && _informed.Contains((caller, attempt.FixtureType));
-            var equal = _failures.FindAll(failure => !isRetry && failure.Test is null && failure.Predicts(attempt.Identity.Value));
-            var lasting = equal.Find(failure => !failure.MayBeBadLuck || equal.Count >= MaxUnluckyStarts);
-            if (lasting is not null)
+            if (attempt.Caller is { } caller && _informed.Contains((caller, attempt.FixtureType)))
             {
-                NoteInformed(attempt);
+                // A retry loop.
+                return null;
             }
 
-            return lasting?.Error;
+            var equal = _failures.FindAll(failure => failure.Caller is null && failure.Predicts(attempt.Identity.Value));
+            if (equal.Find(failure => equal.Count >= failure.MaxStarts) is not { } lasting)
+            {
+                return null;
+            }
+
+            NoteInformed(attempt);
+            warnOnce($"[{attempt.FixtureType.Name}] not started again: an equal fixture has failed to start, so its exception is repeated");
+            return lasting.Error;
         }
     }
 
@@ -48,8 +59,8 @@ internal sealed class FailedStarts
 
             _failures.Add(new FailedStart(attempt.Identity.Value, attempt.HasServers, ExceptionDispatchInfo.Capture(error))
             {
-                Test = attempt.Test,
-                MayBeBadLuck = MayBeBadLuck(error) || _startedTypes.Contains(attempt.FixtureType),
+                Caller = attempt.Caller,
+                MaxStarts = ChooseMaxStarts(attempt, error),
             });
         }
     }
@@ -64,15 +75,10 @@ internal sealed class FailedStarts
     }
 
     /// <summary>A test may let a start fail on purpose, so its failed starts count only if the test has failed with them.</summary>
-    public void EndTest(object test, IEnumerable<Exception> exceptions)
-    {
-        lock (_lock)
-        {
-            _informed.RemoveWhere(entry => entry.Caller == test);
-            _failures.RemoveAll(failure => failure.Test == test && !exceptions.Any(failure.IsQuotedBy));
-            _failures.FindAll(failure => failure.Test == test).ForEach(failure => failure.Test = null);
-        }
-    }
+    public void EndTest(object test, IEnumerable<Exception> exceptions) => EndCaller(test, failure => exceptions.Any(failure.IsQuotedBy));
+
+    /// <summary>So may a set-up, whose failed starts count only if none of its tests could begin.</summary>
+    public void EndSetUp(object setUp, bool hasBegunTest) => EndCaller(setUp, _ => !hasBegunTest);
 
     private static bool MayBeBadLuck(Exception? error) => error switch
     {
@@ -81,8 +87,32 @@ internal sealed class FailedStarts
         IOException or SocketException or HttpRequestException or PortException or DbException { IsTransient: true } => true,
         InstanceCrashedException crash => crash.Report.Exit.IsOutOfMemory || crash.Report.Exit.Signal is not null,
         TopologyStartException start => MayBeBadLuck(start.Problems[0]),
-        _ => MayBeBadLuck(error.InnerException),
+        _ => ServerTimeout().IsMatch(error.Message) || MayBeBadLuck(error.InnerException),
     };
+
+    /// <summary>A script that the server's own client runs leaves only the text of its error.</summary>
+    [GeneratedRegex(@"timed out|timeout (expired|exceeded)|due to \w+ timeout|time exceeded|deadlock", RegexOptions.IgnoreCase)]
+    private static partial Regex ServerTimeout();
+
+    private int ChooseMaxStarts(StartAttempt attempt, Exception error)
+    {
+        if (MayBeBadLuck(error) || _startedTypes.Contains(attempt.FixtureType))
+        {
+            return MaxUnluckyStarts;
+        }
+
+        return attempt.Caller is null ? 1 : MaxStartsByCode;
+    }
+
+    private void EndCaller(object caller, Predicate<FailedStart> hasFailedWith)
+    {
+        lock (_lock)
+        {
+            _informed.RemoveWhere(entry => entry.Caller == caller);
+            _failures.RemoveAll(failure => failure.Caller == caller && !hasFailedWith(failure));
+            _failures.FindAll(failure => failure.Caller == caller).ForEach(failure => failure.Caller = null);
+        }
+    }
 
     private void NoteInformed(StartAttempt attempt)
     {
@@ -96,10 +126,11 @@ internal sealed class FailedStarts
     {
         public ExceptionDispatchInfo Error => error;
 
-        /// <summary>The test that has started the fixture, until that test ends.</summary>
-        public object? Test { get; set; }
+        /// <summary>The code that has started the fixture, until it is known to have failed because of that.</summary>
+        public object? Caller { get; set; }
 
-        public bool MayBeBadLuck { get; init; }
+        /// <summary>How many equal starts must have failed before no other is tried.</summary>
+        public int MaxStarts { get; init; }
 
         public bool Predicts(FixtureIdentity other) => identity.HasServersOf(other) && (!hadServers || identity.HasDataOf(other));
 
@@ -113,11 +144,8 @@ internal sealed class FailedStarts
 /// <param name="Identity">Describes the fixture. A run without a failed start does not need that.</param>
 internal sealed record StartAttempt(Type FixtureType, Lazy<FixtureIdentity> Identity)
 {
-    /// <summary>The test or set-up whose own code starts the fixture, and may try again; null when an adapter starts it.</summary>
+    /// <summary>The test or set-up whose own code starts the fixture, and may catch its exception; null for an adapter.</summary>
     public object? Caller { get; init; }
-
-    /// <summary>The calling test; null outside of tests.</summary>
-    public object? Test { get; init; }
 
     /// <summary>Whether the servers have started, so that a failure comes from the fixture's own code or from its application.</summary>
     public bool HasServers { get; set; }

@@ -66,6 +66,7 @@ public sealed class AssemblyRun : IAsyncDisposable
             _services.GetRequiredService<TimeProvider>());
         var time = _services.GetRequiredService<TimeProvider>();
         SharedTestBeds = new SharedTestBeds(time, static () => AvailableMemory.Read(), WarnOnce);
+        FailedStarts = new FailedStarts(WarnOnce);
         ReusedApplications = new ReusedApplications(_services, time, WarnOnce);
         HasPools = TryConfigure(() => _services.GetRequiredService<IOptions<TestOptions>>().Value) is { PoolSize: > 1 };
         SharedFixtures = new FixtureCache(_services) { IsForAssembly = true };
@@ -111,7 +112,7 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal SharedTestBeds SharedTestBeds { get; }
 
-    internal FailedStarts FailedStarts { get; } = new();
+    internal FailedStarts FailedStarts { get; }
 
     internal ReusedApplications ReusedApplications { get; }
 

@@ -54,6 +54,9 @@ internal sealed class SetUp
     /// <summary>Its methods and the types of its fixtures, as the test framework has declared them.</summary>
     public HashSet<object> Code { get; init; } = [];
 
+    /// <summary>Whether one of its tests has begun, which none does after a failed set-up.</summary>
+    public bool HasBegunTest { get; set; }
+
     public SetUpObserver Observer { get; set; } = new();
 
     public SetUpPhase Phase

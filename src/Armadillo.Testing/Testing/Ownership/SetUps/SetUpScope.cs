@@ -157,6 +157,7 @@ public sealed class SetUpScope
             return;
         }
 
+        Run.FailedStarts.EndSetUp(SetUp, SetUp.HasBegunTest);
         WarnIfSetUpLackedData();
         Block(async () =>
         {

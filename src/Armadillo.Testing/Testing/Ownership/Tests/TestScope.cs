@@ -225,6 +225,11 @@ public sealed class TestScope
         AssemblyRun assemblyRun, ITestRun run, TestFixtures fixtures, IReadOnlyList<RequirementAttribute> requirements)
     {
         var scope = new TestScope(assemblyRun, run, fixtures);
+        foreach (var setUp in scope.Leases.SetUp?.Chain ?? [])
+        {
+            setUp.HasBegunTest = true;
+        }
+
         var requests = scope.CreateLeaseRequests();
         LibraryWork.Enter();
         try

@@ -20,6 +20,11 @@ internal sealed class EndedConnections(TopologyLease lease) : TestStep
 
     public override Task ExamineAsync(TestEnd end)
     {
+        if (end.Outcome == TestOutcome.Passed)
+        {
+            lease.TestBed.Disconnections.ForgetLoss();
+        }
+
         var ended = _runs.FindAll(server => !server.Instance.Parts.HasProcess || server.Instance.GetLastRun() != server.Run);
         foreach (var (instance, _) in ended.Where(server => server.Run is not null && !lease.IsShared))
         {

@@ -11,6 +11,7 @@ namespace Armadillo.Testing.TestLifetime.Steps;
 internal sealed class FailureHint(TopologyLease lease) : TestStep
 {
     private const int MaxLogBytes = 1 << 20;
+    private const int SampleSize = 1000;
 
     private IReadOnlyList<(Instance Instance, LogMark Mark)> _logMarks = [];
     private long _requestCount;
@@ -101,7 +102,8 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
             {
                 lease.WarnOnce(Limitations.RowOrder(table, server));
             }
-            else if (await HasUnsortedQueryAsync(evidence, server, table.Split('.')[^1]).ConfigureAwait(false))
+            else if (!evidence.EndsWithFailedRequest
+                && await HasUnsortedQueryAsync(evidence, server, table.Split('.')[^1]).ConfigureAwait(false))
             {
                 return Hint.RowOrder(table, server);
             }
@@ -120,17 +122,25 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
             return false;
         }
 
-        return queries.Exists(sql => UnsortedQueries.DependsOnOrder(sql, name, table.KeyFields));
+        return queries.Exists(sql => UnsortedQueries.DependsOnOrder(sql, table));
     }
 
-    /// <summary>The data of earlier tests cannot matter to a test that has sent no request.</summary>
-    private Hint? FindEarlierState(HintEvidence evidence) =>
-        _earlierState is not null && evidence.Requests.Any() ? new Hint(HintKind.EarlierState, _earlierState) : null;
+    /// <summary>The data of earlier tests cannot matter to a test that has sent no request, or an invalid one.</summary>
+    private Hint? FindEarlierState(HintEvidence evidence)
+    {
+        var last = evidence.Requests.LastOrDefault();
+        if (_earlierState is null || last is null or { HasFailed: true, Result: not ("404" or "409" or "412") })
+        {
+            return null;
+        }
 
-    /// <summary>Returns the description of a table without its rows; null if it is missing or cannot be read.</summary>
+        return new Hint(HintKind.EarlierState, _earlierState);
+    }
+
+    /// <summary>Returns the first rows of a table; null if it is missing or cannot be read.</summary>
     private async Task<RecordTable?> FindTableAsync(RecordReader reader, string name)
     {
-        var records = new RecordSet(new HashSet<string> { name.ToLowerInvariant() }) { MaxRecords = 0 };
+        var records = new RecordSet(new HashSet<string> { name.ToLowerInvariant() }) { MaxRecords = SampleSize };
         var deadline = Topology.Parts.Deadlines.After(SnapshotRead.Timeout);
         var read = Callback.RunAsync("The read", token => reader.ReadAsync(records, token), deadline, CancellationToken.None);
         await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -29,6 +29,9 @@ internal sealed class PostgresProbe(PostgresServer server) : ActivityProbe
             _databases[name] = new DatabaseWrites(name, server.Exclusions, _firstTransaction);
         }
 
+        // A database has a connection while it waits for its test.
+        _sessions.OfOtherTests.ForEach(name => _databases.Remove(name));
+
         var endedCount = (await server.SuperuserClient
             .QueryAsync($"SELECT {WrittenBlocks.EndedTransactionCount}", row => row.GetInt64(0), cancellationToken)
             .ConfigureAwait(false))[0];

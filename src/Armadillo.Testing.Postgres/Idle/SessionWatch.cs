@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Idle;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Existing;
 using Npgsql;
@@ -25,6 +26,7 @@ internal sealed class SessionWatch(PostgresServer server)
 
     /// <summary>The locks of a session stay the same until its next statement.</summary>
     private readonly Dictionary<(int Pid, string StateChange), List<TableLock>> _locks = [];
+    private readonly ResourceOwner? _waiter = ResourceOwner.Current;
     private HashSet<string>? _ownDatabases;
 
     private enum TransactionState
@@ -34,6 +36,9 @@ internal sealed class SessionWatch(PostgresServer server)
         Paused,
         Resting,
     }
+
+    /// <summary>The databases whose activity does not concern the test that is waiting.</summary>
+    public List<string> OfOtherTests => server.ListDatabasesBeside(_waiter);
 
     /// <returns>The databases that have a client.</returns>
     public async Task<IEnumerable<string>> ReadAsync(ActivitySample sample, CancellationToken cancellationToken)
@@ -47,6 +52,8 @@ internal sealed class SessionWatch(PostgresServer server)
             sessions.RemoveAll(session => !_ownDatabases.Contains(session.Database));
         }
 
+        var ofOtherTests = OfOtherTests;
+        sessions.RemoveAll(session => ofOtherTests.Contains(session.Database));
         sample.HasClients = sessions.Count > 0;
         sample.AddConnections(string.Join(' ', sessions.Select(session => session.Pid).Order()));
         foreach (var session in sessions.Where(session => session.State != TransactionState.None))

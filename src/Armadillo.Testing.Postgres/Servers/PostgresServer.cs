@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Pooling;
@@ -27,6 +28,8 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
 {
     /// <summary>The databases from <see cref="CreateDatabaseAsync"/> with the test or other code that asked for each.</summary>
     private readonly List<(TestDatabase Database, string? Test, ResourceOwner? Owner)> _createdDatabases = [];
+
+    private readonly ConcurrentDictionary<TestDatabase, bool> _databasesOfParallelTests = [];
     private TestDatabase? _exclusiveDatabase;
 
     internal PostgresServer(Topology topology, PostgresSpec spec)
@@ -224,7 +227,9 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     {
         if (Topology.IsShared())
         {
-            return await TakeFromQueueAsync(cancellationToken).ConfigureAwait(false);
+            var database = await TakeFromQueueAsync(cancellationToken).ConfigureAwait(false);
+            _databasesOfParallelTests[database] = true;
+            return database;
         }
 
         if (ServesApplication)
@@ -242,8 +247,19 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
         return _exclusiveDatabase is { IsReturned: false } database ? created.Append(database) : created;
     }
 
-    internal Task ReturnDatabaseAsync(TestDatabase database) =>
-        database == Queue.MainDatabase ? Task.CompletedTask : database.DisposeAsync().AsTask();
+    internal Task ReturnDatabaseAsync(TestDatabase database)
+    {
+        _databasesOfParallelTests.TryRemove(database, out _);
+        return database == Queue.MainDatabase ? Task.CompletedTask : database.DisposeAsync().AsTask();
+    }
+
+    /// <summary>Returns the names of the databases of those tests that run beside one which has a database of its own.</summary>
+    internal List<string> ListDatabasesBeside(ResourceOwner? test)
+    {
+        var databases = _databasesOfParallelTests.Keys.ToList();
+        var ownCount = databases.RemoveAll(database => test?.Resources.Contains(database) is true);
+        return ownCount == 0 ? [] : databases.ConvertAll(database => database.Name);
+    }
 
     /// <summary>Closes the connections of this object.</summary>
     internal async Task CloseConnectionsAsync()

@@ -96,6 +96,15 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
     }
 
     [Fact]
+    public async Task A_row_that_looks_like_a_statement_is_none()
+    {
+        var dump = await DumpAsync(Teas + "INSERT INTO teas (name) VALUES ('please set role admin; thanks')");
+        await using var server = await StartAsync(OnSharedServer(Migration.FromSql(dump)));
+
+        Assert.Equal(1, await server.Queue.MainDatabase.ExecuteScalarAsync<long>("SELECT count(*) FROM teas"));
+    }
+
+    [Fact]
     public async Task Both_remedies_of_the_hint_cure_the_denial()
     {
         const string Guarded = Teas + "GRANT SELECT ON cups TO PUBLIC";

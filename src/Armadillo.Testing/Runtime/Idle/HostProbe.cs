@@ -22,7 +22,7 @@ internal sealed class HostProbe(Func<IEnumerable<ApplicationHost>> findHosts, bo
             sample.HasClients = true;
             if (isStartup && ApplicationThreads.HasBlockedPoolThread(host, CountsRun))
             {
-                sample.AddRecurring($"{host.Name} blocks a thread of the pool, as Run() does after an await", exclusion: null);
+                sample.AddRecurring($"{host.Name} blocks a thread of the pool, for example in Run() or Wait()", exclusion: null);
             }
 
             if (!ApplicationThreads.IsWorking(host))

@@ -76,7 +76,8 @@ internal sealed class InstanceFailurePoints : IRequestTarget
         return variables;
     }
 
-    public void CheckAccess() => _parts.Host.Use.ThrowIfShared($"A failure point of {Name}");
+    public void CheckAccess() => _parts.Host.Use.ThrowIfShared(
+        $"A failure point of {Name}", "If the test has a database of its own, use the FailurePoints of that database. Otherwise: ");
 
     public void Check(Fail fail)
     {

@@ -22,13 +22,13 @@ internal sealed class TestUse(string topology)
 
     /// <summary>Refuses an operation that would disturb tests that use the topology in parallel.</summary>
     /// <exception cref="InvalidOperationException">Tests use it in parallel.</exception>
-    public void ThrowIfShared(string operation)
+    public void ThrowIfShared(string operation, string alternative = "")
     {
         if (IsShared)
         {
             var tests = SharesData ? "run in parallel (TestsShareData)" : "each use only something of their own, such as a database";
             throw new InvalidOperationException(
-                $"{operation} would disturb other tests: topology '{topology}' is shared by tests that {tests}. "
+                $"{operation} would disturb other tests: topology '{topology}' is shared by tests that {tests}. {alternative}"
                 + "Ask for Topology or IFaults in the constructor of the test class, or put [ExclusiveAccess] on it; then each of its tests has the topology to itself.");
         }
     }

@@ -44,8 +44,6 @@ internal sealed record Hint(HintKind Kind, string Text)
         HintKind.OtherSetUp,
         $"the same set-up wrote to the servers for {writer} and wrote nothing for {reader}, which lacks that data. {ShareWork}");
 
-    public static Hint MissingWork(string description) => new(HintKind.OtherSetUp, $"{description}. {ShareWork}");
-
     public static Hint LostObject(string name, string loss) => new(HintKind.LostObject, $"an earlier reset has removed {name}. {loss}");
 
     public static Hint RowOrder(string table, string server) => new(

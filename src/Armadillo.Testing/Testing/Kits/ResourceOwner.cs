@@ -40,6 +40,9 @@ public sealed class ResourceOwner
     /// </summary>
     public bool IsSettingUp => _isSetUp && !_hasEnded;
 
+    /// <summary>The isolated resources that the constructor of the test has asked for; none outside of tests.</summary>
+    public IReadOnlyList<object> Resources { get; internal set; } = [];
+
     /// <summary>Whether this is <c>OnStartedAsync</c> of a fixture.</summary>
     internal bool IsFixture => Test is null && !_isSetUp;
 
@@ -56,5 +59,9 @@ public sealed class ResourceOwner
     /// <summary>Makes this the owner for the caller and everything that it calls.</summary>
     internal void Enter() => _current.Value = this;
 
-    internal void End() => _hasEnded = true;
+    internal void End()
+    {
+        _hasEnded = true;
+        Resources = [];
+    }
 }

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Globalization;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.RequestFailures;
 
@@ -39,6 +40,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     {
         ArgumentNullException.ThrowIfNull(requests);
         ThrowIfUndecidable(requests);
+        WarnIfMisspelled(requests);
         var selected = Entries.FindAll(entry => entry.IsSelectedBy(requests));
         if (selected.Count == 0 && Entries.FindAll(entry => entry.MightBeSelectedBy(requests)) is [_, ..] opaque)
         {
@@ -97,6 +99,29 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
+    /// <summary>Returns a table of the recording whose name nearly equals a selected one that no statement has; null for none.</summary>
+    internal string? FindSimilarTable(Requests requests)
+    {
+        if (requests.Table?.ToLowerInvariant() is not { } wanted)
+        {
+            return null;
+        }
+
+        var tables = Entries.Where(entry => entry.Statement.Keys.Count == 0).SelectMany(entry => entry.Statement.Tables)
+            .Select(access => access.Table.ToLowerInvariant()).Distinct().ToList();
+        var maxDistance = Math.Min(2, wanted.Length / 3);
+        return tables.Contains(wanted) ? null : tables.Find(table => Spelling.GetEditDistance(table, wanted) <= maxDistance);
+    }
+
+    /// <summary>No failure, because a test may assert that one of two similar tables is not used.</summary>
+    private void WarnIfMisspelled(Requests requests)
+    {
+        if (FindSimilarTable(requests) is { } similar)
+        {
+            ConsoleLine.WriteAlways($"[armadillo] warning: a recording has no {requests}, but has the similar name {similar}");
+        }
+    }
+
     private List<SentRequest> ListCounted(Requests? requests)
     {
         if (requests is null)
@@ -105,6 +130,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
         }
 
         ThrowIfUndecidable(requests);
+        WarnIfMisspelled(requests);
         return Entries.FindAll(entry => entry.MightBeSelectedBy(requests));
     }
 

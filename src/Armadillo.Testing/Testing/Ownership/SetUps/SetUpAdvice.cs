@@ -14,7 +14,8 @@ internal static class SetUpAdvice
         var cause = work.Baseline.Topology == work.Writer.TestBed.Topology
             ? "that cannot be combined with the data of the other set-ups"
             : "a fresh topology has replaced the one that had it";
-        return $"the class lacks what the set-up of {work.Writer.Owner.Name} wrote, although {work.Reason}: {cause}";
+        return $"a class lacks what the set-up of {work.Writer.Owner.Name} wrote, although {work.Reason}: {cause}. "
+            + $"To declare that work, {work.Declaration}.";
     }
 
     public static string CreatedBy(SetUp creator) =>

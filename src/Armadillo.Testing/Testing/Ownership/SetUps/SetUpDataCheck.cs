@@ -156,6 +156,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
     [
         .. SetUpLeases.Select(own => own.Doubt).OfType<string>(),
         .. SetUps.Where(setUp => setUp.HasUsedEarlierTopology(lease.TestBed)).Select(SetUpAdvice.Replaced),
+        .. _startingPoint.Missing.Select(SetUpAdvice.NotInherited),
     ];
 
     private sealed record ForeignData(SetUp Writer, string Message);

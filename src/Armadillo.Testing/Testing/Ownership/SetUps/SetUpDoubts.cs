@@ -43,11 +43,6 @@ internal static class SetUpDoubts
     /// <summary>Returns the hint for a class whose set-up has left out work that it had done for another class.</summary>
     public static Hint? FindMissingWork(TestBed testBed, SetUp? setUp, StartingPoint start)
     {
-        if (start.Missing is [var work, ..])
-        {
-            return Hint.MissingWork(SetUpAdvice.NotInherited(work));
-        }
-
         if (setUp is not { HasCode: true } || setUp.Servers.Find(testBed)?.Baseline is not null || start.Inherited.Count > 0)
         {
             return null;

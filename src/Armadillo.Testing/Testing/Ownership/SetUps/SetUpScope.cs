@@ -312,9 +312,11 @@ public sealed class SetUpScope
                 continue;
             }
 
-            if (SetUpDoubts.FindMissingWork(testBed, SetUp, lease.Start) is { } hint)
+            var cause = lease.Start.Missing.Select(SetUpAdvice.NotInherited).FirstOrDefault()
+                ?? SetUpDoubts.FindMissingWork(testBed, SetUp, lease.Start)?.Text;
+            if (cause is not null)
             {
-                Run.Warn($"[{testBed.Topology.Name}] warning: no test of {SetUp.Name} ran, and {hint.Text}");
+                Run.Warn($"[{testBed.Topology.Name}] warning: no test of {SetUp.Name} ran, and {cause}");
             }
         }
     }

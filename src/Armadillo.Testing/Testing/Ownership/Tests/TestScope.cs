@@ -238,6 +238,7 @@ public sealed class TestScope
             await scope.CheckAsync(requirements).ConfigureAwait(false);
             scope._services.ThrowIfResourceIsAmbiguous(requests.Select(request => request.TestBed));
             await TestSteps.BeginAsync(scope.Leases.All).ConfigureAwait(false);
+            scope._owner.Resources = [.. scope.Leases.All.SelectMany(lease => lease.Resources).Select(entry => entry.Resource)];
             assemblyRun.SuiteSweep?.BeginTest(scope, run.Test);
             return scope;
         }

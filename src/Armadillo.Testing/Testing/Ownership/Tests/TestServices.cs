@@ -86,7 +86,8 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
             [] when fixturesWithArgument.Count > 1 => throw CreateAmbiguousException(type, fixturesWithArgument.Select(f => f.GetType().Name)),
             [] when Held.Count > 0 => (_heldServices ??= new TestServices(assemblyRun, run, testClass, Held)).Resolve(type),
             [] => throw new TestServiceException($"{testClass.Name} asks for {FormatTypeName(type)} in its constructor, which {DescribeSources()} not provide. "
-                + "Register it in the fixture's ConfigureServices or in the services of the assembly, or declare the fixture that has it."),
+                + "Declare the fixture that has it, with IClassFixture<YourFixture> or as another parameter of the constructor. "
+                + "For a service of your own, register it in the fixture's ConfigureServices or in the services of the assembly."),
             _ when _assemblySource.Has(type) => _assemblySource.Get(type),
             _ => throw CreateAmbiguousException(type, matchingSources.Select(s => s.Name)),
         };

@@ -74,6 +74,9 @@ public sealed class Requests
     /// <summary>The same selection without schemas and quotes; null when it has none.</summary>
     internal Requests? Unqualified { get; private init; }
 
+    /// <summary>The one table whose reads or writes it selects; null for any other selection.</summary>
+    internal string? Table { get; private init; }
+
     /// <summary>Returns whether it might select a statement of which only the server knows what it reads and writes.</summary>
     internal Func<ProtocolRequest, RequestStatement, bool> MightSelectOpaque { get => field ?? _matches; private init; }
 
@@ -239,6 +242,7 @@ public sealed class Requests
             (request, statement) => Matches(request, statement) && !(isPattern && DriverQueries.Include(request)))
         {
             NamesData = true,
+            Table = isPattern ? null : pattern.PlainName,
             Unqualified = pattern.PlainName == name ? null : Accessing(pattern.PlainName, isWrite),
             MightSelectOpaque = static (_, _) => true,
         };

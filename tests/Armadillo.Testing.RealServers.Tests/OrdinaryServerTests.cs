@@ -119,6 +119,22 @@ public sealed class OrdinaryServerTests : ServerTest
         },
         "python3 has written nothing to standard output. Many programs hold their output back while it goes to a file: use python -u or PYTHONUNBUFFERED=1");
 
+    [Theory]
+    [Needs("python3")]
+    [InlineData("-uc", "")]
+    [InlineData("-c", "1")]
+    public async Task The_remedies_for_output_that_is_held_back_let_the_server_start(string options, string variable)
+    {
+        await using var topology = await Starter.StartAsync(
+            new ServerSpec("python3", options, "import time; print('Server listening'); time.sleep(1000)")
+            {
+                Environment = new Dictionary<string, string> { ["PYTHONUNBUFFERED"] = variable },
+                Readiness = Condition.LogLine("Server listening"),
+            });
+
+        Assert.Equal(InstanceState.Running, topology.Instances[0].State);
+    }
+
     [Fact]
     [Needs("redis-server")]
     public Task A_server_that_moves_to_the_background_is_named() => AssertStartFailsAsync(

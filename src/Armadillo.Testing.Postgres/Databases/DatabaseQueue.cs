@@ -167,7 +167,8 @@ internal sealed class DatabaseQueue(
         await database.CloseConnectionsAsync(keepsDataSource: NpgsqlVersions.MustReuseDataSources).ConfigureAwait(false);
         lock (_lock)
         {
-            _usedDatabases.Enqueue(database);
+            // Hundreds may wait to be dropped, and even a disposed data source is large.
+            _usedDatabases.Enqueue(NpgsqlVersions.MustReuseDataSources ? database : CreateHandle(database.Number, createDataSource));
             if (!_shutdownTokenSource.IsCancellationRequested)
             {
                 Run(() => EndSessionsAsync(database));

@@ -107,6 +107,23 @@ public sealed class MessageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_multiplier_cures_a_slow_start_and_is_not_advised_for_a_condition_of_the_test()
+    {
+        await using var patient = new TestServiceContainer(options => options.TimeoutMultiplier = 100);
+        var late = Shell("late", "sleep 1; echo ready; exec sleep 1000") with
+        {
+            Readiness = Condition.LogLine("ready"),
+            StartTimeout = TimeSpan.FromMilliseconds(500),
+        };
+        await using var topology = await patient.Starter.StartAsync(Spec(late));
+
+        var failure = await Assert.ThrowsAsync<WaitTimeoutException>(
+            () => topology.WaitForAsync("the order is paid", _ => Task.FromResult(false), timeout: TimeSpan.FromMilliseconds(1)));
+
+        Assert.Contains("hint: all instances run", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_wait_for_a_suspended_instance()
     {
         var web = Shell("web", "") with { Program = Workbench.MisbehaverPath, Arguments = plan => ["--http", $"{plan.Self.Port}"], Ports = [PortSpec.Main], Readiness = Condition.Http("/") };
@@ -130,6 +147,8 @@ public sealed class MessageTests : IAsyncLifetime
             """,
             failure.Message.Replace($"listening on {topology["web"].Endpoint!.Port}", "listening on <port>", StringComparison.Ordinal),
             topology.Workspace.Directory);
+        await topology["web"].ResumeAsync();
+        await topology.WaitAsync(Condition.Http("/health"), topology["web"], TimeSpan.FromMinutes(1));
     }
 
     [Fact]

@@ -69,6 +69,12 @@ public sealed record PostgresSpec : ITopologySpec
     public bool Superuser { get; init => field = _assigned.Add(value); }
 
     /// <summary>
+    /// Whether the user takes over the objects that a plain <c>pg_dump</c> among the migrations gives to a superuser, unless the
+    /// migrations restrict access to them. Default: false, because tests may rely on being denied.
+    /// </summary>
+    public bool OwnDumpedObjects { get; init => field = _assigned.Add(value); }
+
+    /// <summary>
     /// Uses a server that already runs, such as a service container in CI, instead of <see cref="Image"/> or an installed one: the
     /// connection string or the URL of a superuser. The library creates a user and databases there, and removes them. Default: none.
     /// </summary>

@@ -122,7 +122,8 @@ internal static partial class PostgresTopologyBuilder
         }
     }
 
-    private static List<Migration> FindDumps(PostgresSpec spec) => spec.IsSuperuser ? [] : DumpOwnership.FindDumps(spec.Migrations);
+    private static List<Migration> FindDumps(PostgresSpec spec) =>
+        spec is { OwnDumpedObjects: true, IsSuperuser: false } ? DumpOwnership.FindDumps(spec.Migrations) : [];
 
     /// <exception cref="SpecException">The server is too old, or does not have the required version.</exception>
     private static async Task CheckImageVersionAsync(string image, int? required, Instance server, CancellationToken cancellationToken)

@@ -45,16 +45,17 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
     }
 
     [Fact]
-    public async Task The_tests_of_a_fixture_use_a_dump_across_resets_although_the_cache_has_it_with_its_owners()
+    public async Task Only_the_setting_opens_a_dump_and_does_so_across_resets_although_the_cache_has_its_owners()
     {
         var spec = new PostgresSpec { Migrations = [await SaveAsync(await DumpAsync(Everything))], CacheDirectory = Cache };
-        await using (var earlier = await StartAsync(spec with { Superuser = true }))
+        await using (var earlier = await StartAsync(spec))
         {
             const string Owner = "SELECT tableowner::text FROM pg_tables WHERE tablename = 'teas'";
             Assert.Equal("postgres", await earlier.Queue.MainDatabase.ExecuteScalarAsync<string>(Owner));
+            Assert.Contains("OWNER TO postgres", await ExplainAsync(earlier, "TABLE teas"), StringComparison.Ordinal);
         }
 
-        await using var tests = new TestSeries<TeaRoom>(() => new TeaRoom(spec));
+        await using var tests = new TestSeries<TeaRoom>(() => new TeaRoom(spec with { OwnDumpedObjects = true }));
         await tests.RunAsync(AddTeaAsync);
         await tests.RunAsync(AddTeaAsync);
         await tests.RunAsync(() => QueryAsync(tests.Fixture.ConnectionString, UseEverything));
@@ -145,7 +146,7 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
     }
 
     private PostgresSpec OnSharedServer(params Migration[] migrations) =>
-        new() { ExistingServer = _foreign.ConnectionString, Migrations = migrations };
+        new() { ExistingServer = _foreign.ConnectionString, Migrations = migrations, OwnDumpedObjects = true };
 
     private async Task<Migration> SaveAsync(string dump) => Migration.FromFile(await WriteFileAsync("dump.sql", dump));
 

@@ -7,8 +7,9 @@ using Armadillo.Testing.TestBeds;
 namespace Armadillo.Testing.Inference;
 
 /// <summary>
-/// Gives equal fixtures what <c>OnStartedAsync</c> has put into the fields of one of them: assigned values, the items of lists and
-/// dictionaries, and other objects that it has changed. Released suites rely on such fixtures having the same servers.
+/// Gives equal fixtures what <c>OnStartedAsync</c> has put into the fields of one of them: assigned values, and the immutable items of
+/// lists and dictionaries. Released suites rely on such fixtures having the same servers. Any other changed object may hold the calls of
+/// its class, or be disposed with its fixture, so the other fixtures then run their own preparation.
 /// </summary>
 internal sealed class FieldCopier : PreparationRecorder
 {
@@ -26,16 +27,18 @@ internal sealed class FieldCopier : PreparationRecorder
         assigned.UnionWith(before.Where(state => state.WasAssigned).Select(state => state.Field));
         var values = assigned.ToDictionary(field => field, field => field.GetValue(fixture));
         var mutated = before.FindAll(state => !assigned.Contains(state.Field) && state.WasMutated);
-        var copies = mutated.ConvertAll(state => state.PrepareCopy());
-        var canBeCopied = !mutated.Exists(state => state.RefersToFixture);
+        var mustShare = !preparation.CanHaveOwnServers();
+        var mayDispose = FixtureDisposal.IsCustom(fixture.GetType());
+        var copies = mutated.ConvertAll(state => state.PrepareCopy(mustShare, mayDispose));
+        var canAssign = mustShare || !mayDispose || !values.Values.Any(value => HasDisposablePart(Fingerprint.OfPart(fixture, value)));
         return other =>
         {
-            if (!canBeCopied)
+            if (!canAssign || !copies.TrueForAll(copy => copy.CanApply(other)))
             {
                 return false;
             }
 
-            copies.ForEach(copyTo => copyTo(other));
+            copies.ForEach(copy => copy.Apply(other));
             foreach (var (field, value) in values)
             {
                 field.SetValue(other, value);
@@ -57,6 +60,11 @@ internal sealed class FieldCopier : PreparationRecorder
         }
     }
 
+    private static bool HasDisposablePart(Fingerprint content) => content.Parts.Any(part => part.Value is IDisposable or IAsyncDisposable);
+
+    /// <summary>Gives another fixture the content of one field.</summary>
+    private sealed record FieldCopy(Func<object, bool> CanApply, Action<object> Apply);
+
     /// <summary>A field before the preparation.</summary>
     private sealed class FieldState(object fixture, FieldInfo member)
     {
@@ -69,14 +77,27 @@ internal sealed class FieldCopier : PreparationRecorder
 
         public bool WasMutated => !_content.Matches(Fingerprint.OfPart(fixture, _value));
 
-        /// <summary>Whether the object would go on using its fixture after that has been disposed.</summary>
-        public bool RefersToFixture => Fingerprint.OfPart(fixture, _value).RefersToOwner;
-
         /// <summary>Returns what gives another fixture the present content of the field.</summary>
-        public Action<object> PrepareCopy()
+        /// <param name="mustShare">Whether the other fixture cannot run its own preparation, and so needs even changeable objects.</param>
+        /// <param name="mayDispose">Whether the fixture may dispose its objects.</param>
+        public FieldCopy PrepareCopy(bool mustShare, bool mayDispose)
         {
             var refill = PrepareRefill(_value);
-            return other =>
+            if (refill is not null && HasOnlyImmutableItems(_value))
+            {
+                return new FieldCopy(CanApply: other => member.GetValue(other)?.GetType() == _value!.GetType(), Apply);
+            }
+
+            var content = Fingerprint.OfPart(fixture, _value);
+            if (!mustShare || content.RefersToOwner)
+            {
+                // Both fixtures may have got the object from a static field.
+                return new FieldCopy(CanApply: other => member.GetValue(other) == _value, static _ => { });
+            }
+
+            return new FieldCopy(CanApply: static _ => true, mayDispose && HasDisposablePart(content) ? static _ => { } : Apply);
+
+            void Apply(object other)
             {
                 var target = member.GetValue(other);
                 if (refill is null || target?.GetType() != _value!.GetType())
@@ -87,7 +108,32 @@ internal sealed class FieldCopier : PreparationRecorder
                 {
                     refill(target);
                 }
-            };
+            }
+        }
+
+        private static bool HasOnlyImmutableItems(object? collection)
+        {
+            var items = collection is IDictionary entries
+                ? entries.Keys.Cast<object?>().Concat(entries.Values.Cast<object?>())
+                : ((IList)collection!).Cast<object?>();
+            return items.All(item => IsImmutable(item, depth: 0));
+        }
+
+        private static bool IsImmutable(object? value, int depth)
+        {
+            const int MaxDepth = 8;
+            if (value is null or string or Uri or Type || value.GetType().IsPrimitive)
+            {
+                return true;
+            }
+
+            if (value is Array or IDisposable or IAsyncDisposable || depth == MaxDepth)
+            {
+                return false;
+            }
+
+            return FindFields(value.GetType())
+                .All(field => (field.IsInitOnly || value is ValueType) && IsImmutable(field.GetValue(value), depth + 1));
         }
 
         /// <summary>Each fixture keeps its own collection, so that the tests of one class cannot empty that of another.</summary>

@@ -115,4 +115,7 @@ internal sealed record Preparation(object Fixture, object Key, Func<Cancellation
 {
     /// <summary>Whether it may change its fixture, and equal fixtures may share the topology.</summary>
     public bool IsRecorded { get; init; }
+
+    /// <summary>Returns whether an equal fixture could start servers beside these, which a fixed port prevents.</summary>
+    public Func<bool> CanHaveOwnServers { get; init; } = static () => true;
 }

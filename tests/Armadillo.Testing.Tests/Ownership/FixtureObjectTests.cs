@@ -1,0 +1,81 @@
+using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Tests.Baselines;
+
+namespace Armadillo.Testing.Tests.Ownership;
+
+/// <summary>What an equal fixture gets, with inference, from the <c>OnStartedAsync</c> of the first one.</summary>
+public sealed class FixtureObjectTests
+{
+    [Fact]
+    public Task A_changed_helper_stays_with_its_fixture() => CheckAsync<WithHelper>(sharesServers: false, fixture => fixture.Mailer);
+
+    [Fact]
+    public Task So_does_a_changed_item_of_a_list() => CheckAsync<WithList>(sharesServers: false, fixture => fixture.Mailers[0]);
+
+    [Fact]
+    public Task So_does_an_assigned_object_that_the_fixture_disposes() =>
+        CheckAsync<WithStream>(sharesServers: false, fixture => fixture.Stream);
+
+    [Fact]
+    public Task Immutable_items_are_copied_into_the_list_of_each_fixture() => CheckAsync<WithRecords>(sharesServers: true, fixture =>
+    {
+        Assert.Equal("ann", Assert.Single(fixture.Users).Name);
+        return fixture.Users;
+    });
+
+    private static async Task CheckAsync<TFixture>(bool sharesServers, Func<TFixture, object?> getObject)
+        where TFixture : Library, new()
+    {
+        await using var tests = new TestSeries<TFixture>(() => new(), Library.CreateRun(InferenceMode.On));
+        await using var second = tests.Create(() => new());
+
+        var (_, problems) = await tests.TryRunAsync(
+            () => Task.Run(() => Assert.Equal(sharesServers, tests.Fixture.Topology == second.Topology)), [tests.Fixture, second]);
+
+        Assert.Empty(problems);
+        Assert.All([tests.Fixture, second], fixture => Assert.NotNull(getObject(fixture)));
+        Assert.NotSame(getObject(tests.Fixture), getObject(second));
+    }
+
+    private sealed record User(Guid Id, string Name, DateTimeOffset Created);
+
+    private sealed class Mailer
+    {
+        public List<string> Sent { get; } = [];
+    }
+
+    private sealed class WithHelper : Library
+    {
+        public Mailer Mailer { get; } = new();
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            Task.Run(() => Mailer.Sent.Add("ann"), cancellationToken);
+    }
+
+    private sealed class WithList : Library
+    {
+        public List<Mailer> Mailers { get; } = [new()];
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            Task.Run(() => Mailers[0].Sent.Add("ann"), cancellationToken);
+    }
+
+    private sealed class WithRecords : Library
+    {
+        public List<User> Users { get; } = [];
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            Task.Run(() => Users.Add(new User(Guid.NewGuid(), "ann", DateTimeOffset.UnixEpoch)), cancellationToken);
+    }
+
+    private sealed class WithStream : Library, IAsyncLifetime
+    {
+        public MemoryStream? Stream { get; private set; }
+
+        public Task InitializeAsync() => Task.CompletedTask;
+
+        Task IAsyncLifetime.DisposeAsync() => Stream!.DisposeAsync().AsTask();
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Stream = new MemoryStream());
+    }
+}

@@ -107,6 +107,18 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     }
 
     [Fact]
+    public async Task At_level_2_NUnit_has_an_instance_for_each_test_only_where_a_class_needs_and_allows_that() =>
+        AssertPassed(11, await RunTestsAsync("Readme_nunit", "--filter", "LifeCycleTests"));
+
+    [Fact]
+    public async Task An_unknown_level_fails_the_build()
+    {
+        var output = await projects["Fixtures"].CheckAsync("sh", "-c", "! dotnet build --no-restore -p:ArmadilloDefaults=latest");
+
+        Assert.Contains("ARMADILLO006: ArmadilloDefaults is 'latest'", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_newest_NUnit_has_every_member_that_its_adapter_uses() =>
         AssertPassed(1, await RunTestsAsync("Readme_nunit", "--filter", "BindingTests"));
 

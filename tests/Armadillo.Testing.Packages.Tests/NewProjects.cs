@@ -54,6 +54,7 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         await CreateWithUserTestsAsync("ChaosTests", Chaos);
         await CreateWithUserTestsAsync("ContainerTests", Containers, Testcontainers);
         await CreateFixtureLibraryAsync();
+        await AddExistingCodeAsync();
         await BuildAsync();
     }
 
@@ -183,7 +184,19 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         var project = await CreateAsync("Fixtures", "--server", "redis");
         RemovePackage(project, "Microsoft.NET.Test.Sdk");
         RemovePackage(project, "xunit.runner.visualstudio");
-        File.Delete(Path.Combine(project.Directory, "Assembly.cs"));
+    }
+
+    /// <summary>What a project may have before it gets <c>ArmadilloDefaults</c>. All of this must still build.</summary>
+    private async Task AddExistingCodeAsync()
+    {
+        const string Frames = "using System.Diagnostics; class Frames { object? Method => new StackFrame(1).GetMethod(); }";
+        await WriteAsync("Readme_xunit", $"// [assembly: ArmadilloTestFramework]\n{Frames}");
+        await WriteAsync("KitTests", "[assembly: CLSCompliant(false), Armadillo.Testing.ArmadilloTestFramework(Services = null)]");
+        await WriteAsync("With_tunit", """class Failures { void Stop() => Fail.Test("on purpose"); }""");
+        AddItem(this["ChaosTests"], XElement.Parse("""<AssemblyAttribute Include="Armadillo.Testing.ArmadilloTestFramework" />"""));
+        AddUserTests(this["Readme_nunit"], "LifeCycleTests");
+
+        Task WriteAsync(string project, string code) => File.WriteAllTextAsync(Path.Combine(this[project].Directory, "Ann's (1).cs"), code);
     }
 
     private async Task BuildAsync()

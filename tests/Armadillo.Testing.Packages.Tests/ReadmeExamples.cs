@@ -6,8 +6,6 @@ namespace Armadillo.Testing.Packages.Tests;
 /// <summary>Pastes the README's three fixtures and its PostgreSQL example into a project.</summary>
 internal static partial class ReadmeExamples
 {
-    private const string DatabaseAlias = "using TestDatabase = Armadillo.Testing.Postgres.TestDatabase;";
-
     public static async Task PasteAsync(string directory, bool isNUnit)
     {
         var readme = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "README.md"));
@@ -15,7 +13,7 @@ internal static partial class ReadmeExamples
         var postgres = blocks.First(block => block.Contains(": PostgresFixture(", StringComparison.Ordinal));
 
         await WriteAsync("FirstTests.cs", blocks[0]);
-        await WriteAsync("OrderTests.cs", $"using Armadillo.Testing.Postgres; using ExampleShop; using Xunit; {DatabaseAlias}{postgres}");
+        await WriteAsync("OrderTests.cs", $"using Armadillo.Testing.Postgres; using ExampleShop; using Xunit; {postgres}");
 
         // The example assumes these files.
         Copy("tests/apps/Armadillo.Testing.ExampleShop/Orders.cs");

@@ -5,6 +5,7 @@ using Armadillo.Testing.ArangoDb.Data;
 using Armadillo.Testing.ArangoDb.Idle;
 using Armadillo.Testing.ArangoDb.Isolation;
 using Armadillo.Testing.ArangoDb.Topologies;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Idle;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
@@ -16,7 +17,7 @@ public static class ArangoDbServiceCollectionExtensions
 {
     private const string ResetAdvice =
         $"To have the data reset after each test, set {nameof(ArangoSpec.ResetData)} = true in the spec, or ArangoDb:ResetData in "
-        + "armadillo.json.";
+        + $"armadillo.json. {DefaultsLevels.Level2Advice}";
 
     /// <summary>
     /// Registers <see cref="IArangoStarter"/> and, for the service containers of fixtures, <see cref="IFailurePoints"/> and <see cref="IAgency"/>.
@@ -43,6 +44,7 @@ public static class ArangoDbServiceCollectionExtensions
             .WithBaselines(CreateBaselines, static spec => spec.Parts.Any(part => part.Source is ArangoSpec { ResetData: true }))
             .WithResetWarning(FindResetWarning)
             .WithStateHint(FindEarlierWritesAsync)
+            .WithRequestHint<TestDatabase>(ListingHint.Explain)
             .WithClientLinksFor<IFailurePoints>()
             .WithRecordReader(static topology => GetEntryPoint(topology).Instance, CreateRecordReader)
             .WithResourceReader<TestDatabase>(static (topology, database) =>

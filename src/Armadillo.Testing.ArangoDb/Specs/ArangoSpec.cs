@@ -5,6 +5,7 @@ using Armadillo.Testing.ArangoDb.Deployments;
 using Armadillo.Testing.ArangoDb.Programs;
 using Armadillo.Testing.ArangoDb.Specs;
 using Armadillo.Testing.ArangoDb.Templates;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -17,6 +18,9 @@ public abstract record ArangoSpec : ITopologySpec
 
     /// <summary>Null unless code or configuration has set <see cref="ResetData"/>.</summary>
     private bool? _resetData;
+
+    [FingerprintIgnore]
+    private bool _isListingAssigned;
 
     /// <summary>
     /// Name in a <see cref="SystemSpec"/>, for example <c>db</c>: others find the single server, or the first coordinator, by <c>{db:url}</c>. The
@@ -132,13 +136,14 @@ public abstract record ArangoSpec : ITopologySpec
 
     /// <summary>
     /// Whether the user of a fresh <see cref="TestDatabase"/> can enter <c>_system</c> to list the databases, as an application does that
-    /// checks for its own. The collections there stay closed. It does not apply to an existing deployment. Default: false.
+    /// checks for its own. The collections there stay closed. It does not apply to an existing deployment. Default: false; true at
+    /// level 2.
     /// </summary>
-    public bool AllowListingDatabases { get; init; }
+    public bool AllowListingDatabases { get; init => (field, _isListingAssigned) = (value, true); }
 
     /// <summary>
     /// Whether the data returns to the baseline after each test with exclusive access: documents, collections, indexes, users and
-    /// permissions, or the keys of a standalone agency. An existing deployment is never reset. Default: yes with
+    /// permissions, or the keys of a standalone agency. An existing deployment is never reset. Default: yes at level 2, or with
     /// <see cref="Migrations"/>. Otherwise no, so documents stay for the next test, and a new database, collection or user is removed;
     /// see <see cref="TestOptions.Leftovers"/>.
     /// </summary>
@@ -216,7 +221,14 @@ public abstract record ArangoSpec : ITopologySpec
 
     bool ITopologySpec.IsFixtureExclusive => Migrations.Count > 0;
 
-    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _resetData is null ? [] : [nameof(ResetData)];
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties
+    {
+        get
+        {
+            List<string> names = _resetData is null ? [] : [nameof(ResetData)];
+            return _isListingAssigned ? [.. names, nameof(AllowListingDatabases)] : names;
+        }
+    }
 
     string? ITopologySpec.FindProgram(string name) =>
         InstalledProgram.TryFindBeside(Arangod is { IsEmulator: false } ? Arangod.Program : null, name);
@@ -228,7 +240,9 @@ public abstract record ArangoSpec : ITopologySpec
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services
         .AddArmadilloSection<ArangoSpec>("ArangoDb", ArangodLocator.VariableName, nameof(Arangod))
         .AddArmadilloSection<AgencySpec>("ArangoDb:Agency")
-        .AddArmadilloSection<ClusterSpec>("ArangoDb:Cluster");
+        .AddArmadilloSection<ClusterSpec>("ArangoDb:Cluster")
+        .AddArmadilloDefault(level: 2, "ArangoDb:AllowListingDatabases", "true")
+        .AddArmadilloDefault(level: 2, "ArangoDb:ResetData", "true");
 
     internal abstract TopologySpec Build();
 

@@ -23,6 +23,10 @@ internal sealed class TestClass(Type type, IReadOnlyList<object?> suppliedArgume
     /// <summary>The fixtures that its tests use.</summary>
     public IReadOnlyList<ITopologyFixture> Fixtures => _scope?.Fixtures ?? [];
 
+    /// <summary>Whether its constructor asks for more than fixtures and the arguments of its attribute.</summary>
+    public bool AsksForServices => ConstructorParameters.Get(type).Any(parameter => suppliedArguments[parameter.Position] is Missing
+        && !parameter.HasDefaultValue && !parameter.ParameterType.IsAssignableTo(typeof(ITopologyFixture)));
+
     public static TestFixture? FindTestFixture(ITest? test)
     {
         while (test is not (null or TestFixture))

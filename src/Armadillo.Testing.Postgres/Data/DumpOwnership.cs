@@ -13,6 +13,21 @@ internal sealed class DumpOwnership(PostgresAccess access)
 
     private readonly HashSet<string> _dumped = [];
 
+    /// <summary>The SQL condition for a row of <see cref="OwnedObjects"/> that a dump may have given to a superuser.</summary>
+    public string BelongsToSuperuser => $"""
+        owner IN (SELECT oid FROM pg_roles WHERE rolsuper) AND owner <> {UserId} AND (kind, name) <> ('SCHEMA', 'public')
+        AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND deptype = 'e')
+        """;
+
+    /// <summary>The SQL condition that the suite manages no privileges on the objects in <c>dumped</c>.</summary>
+    /// <remarks>Roles that are older than the user are not the suite's.</remarks>
+    public string IsUnrestricted => $"""
+        (SELECT NOT bool_or(is_guarded) AND count(DISTINCT owner) = 1 FROM dumped)
+        AND NOT EXISTS (SELECT FROM pg_default_acl)
+        AND NOT EXISTS (SELECT FROM pg_auth_members
+            WHERE member >= {UserId} AND roleid IN ('pg_read_all_data'::regrole, 'pg_write_all_data'::regrole))
+        """;
+
     private string UserId => $"(SELECT oid FROM pg_roles WHERE rolname = {SqlText.Literal(access.Names.User)})";
 
     /// <summary>Returns the dumps among the migrations; none when they name several owners, or an owner was chosen by hand.</summary>
@@ -39,11 +54,7 @@ internal sealed class DumpOwnership(PostgresAccess access)
     /// <summary>Runs a dump, and notes what it has given to a superuser.</summary>
     public async Task LoadAsync(Func<Task> runAsync, CancellationToken cancellationToken)
     {
-        var query = $"""
-            SELECT {Key} FROM objects
-            WHERE owner IN (SELECT oid FROM pg_roles WHERE rolsuper) AND owner <> {UserId} AND (kind, name) <> ('SCHEMA', 'public')
-                AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND deptype = 'e')
-            """;
+        var query = $"SELECT {Key} FROM objects WHERE {BelongsToSuperuser}";
         var before = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
         await runAsync().ConfigureAwait(false);
         var after = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
@@ -58,17 +69,14 @@ internal sealed class DumpOwnership(PostgresAccess access)
             return;
         }
 
-        // The sequence of a column and the type of an array follow their parent. Roles that are older than the user are not the suite's.
+        // The sequence of a column and the type of an array follow their parent.
         var query = $"""
             , dumped AS (SELECT * FROM objects WHERE {Key} = ANY (string_to_array('{string.Join(',', _dumped)}', ',')))
             SELECT format('ALTER %s %s OWNER TO %s', kind, (pg_identify_object(catalog, id, 0)).identity, {UserId}::regrole)
             FROM dumped
             WHERE NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND objsubid = 0
                     AND (deptype = 'i' OR (deptype = 'a' AND kind = 'SEQUENCE')))
-                AND (SELECT NOT bool_or(is_guarded) AND count(DISTINCT owner) = 1 FROM dumped)
-                AND NOT EXISTS (SELECT FROM pg_default_acl)
-                AND NOT EXISTS (SELECT FROM pg_auth_members
-                    WHERE member >= {UserId} AND roleid IN ('pg_read_all_data'::regrole, 'pg_write_all_data'::regrole))
+                AND {IsUnrestricted}
             """;
         var statements = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
@@ -46,13 +47,23 @@ internal sealed partial class OwnerHint(PostgresServer server)
             where statement.Role == owned.Owner && (statement.ObjectName ?? owned.Name) == owned.Name
             orderby owned.Name.Length descending, statement.ObjectName is null
             select $"The tests' user does not own the {kind} {owned.Name}, because line {statement.Line} of migration "
-                + $"'{statement.Script}' has {statement.Clause}. If the tests should have full access, remove such statements "
-                + $"(pg_dump --no-owner writes none), or set {nameof(PostgresSpec.Superuser)} = true in the {nameof(PostgresSpec)}.";
+                + $"'{statement.Script}' has {statement.Clause}. If the tests should have full access, {ChooseRemedy(owned)}";
         return hints.FirstOrDefault();
     }
 
+    private string ChooseRemedy(ForeignObject owned)
+    {
+        var remedy = "remove such statements (pg_dump --no-owner writes none), or set ";
+        if (owned.CanBeTakenOver && !server.Spec.OwnDumpedObjects && DumpOwnership.FindDumps(server.Spec.Migrations).Count > 0)
+        {
+            return $"{remedy}Postgres:{nameof(PostgresSpec.OwnDumpedObjects)} to true. {DefaultsLevels.Level2Advice}";
+        }
+
+        return $"{remedy}{nameof(PostgresSpec.Superuser)} = true in the {nameof(PostgresSpec)}.";
+    }
+
     /// <summary>Lists the objects whose names occur in a text, and whose owner's privileges the tests' user lacks.</summary>
-    private List<(string Name, string Owner)> ListForeignObjects(string kind, string text)
+    private List<ForeignObject> ListForeignObjects(string kind, string text)
     {
         var kinds = kind switch
         {
@@ -65,19 +76,21 @@ internal sealed partial class OwnerHint(PostgresServer server)
         builder.Pooling = false;
         builder.Timeout = TimeoutSeconds;
         builder.CommandTimeout = TimeoutSeconds;
+        var ownership = new DumpOwnership(server.Access);
         using var dataSource = NpgsqlDataSource.Create(builder);
         using var command = dataSource.CreateCommand($"""
             {OwnedObjects.Definition}
-            SELECT name, pg_get_userbyid(owner)::text FROM objects
+            , dumped AS (SELECT * FROM objects WHERE {ownership.BelongsToSuperuser})
+            SELECT name, pg_get_userbyid(owner)::text, ({ownership.BelongsToSuperuser} AND {ownership.IsUnrestricted}) IS TRUE FROM objects
             WHERE kind IN ({kinds}) AND strpos($1, name) > 0 AND NOT pg_has_role($2::name, owner, 'USAGE')
             """);
         command.Parameters.Add(new NpgsqlParameter { Value = text });
         command.Parameters.Add(new NpgsqlParameter { Value = server.Access.Names.User });
         using var reader = command.ExecuteReader();
-        var objects = new List<(string Name, string Owner)>();
+        var objects = new List<ForeignObject>();
         while (reader.Read())
         {
-            objects.Add((reader.GetString(0), reader.GetString(1)));
+            objects.Add(new ForeignObject(reader.GetString(0), reader.GetString(1), reader.GetBoolean(2)));
         }
 
         return objects;
@@ -88,4 +101,6 @@ internal sealed partial class OwnerHint(PostgresServer server)
         + @"|function|procedure|routine|aggregate|large object) (?<rest>[^\r\n]+)",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Denial();
+
+    private sealed record ForeignObject(string Name, string Owner, bool CanBeTakenOver);
 }

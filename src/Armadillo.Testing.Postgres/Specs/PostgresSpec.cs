@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MigrationFolders;
 using Armadillo.Testing.Postgres.Databases;
@@ -70,7 +71,7 @@ public sealed record PostgresSpec : ITopologySpec
 
     /// <summary>
     /// Whether the user takes over the objects that a plain <c>pg_dump</c> among the migrations gives to a superuser, unless the
-    /// migrations restrict access to them. Default: false, because tests may rely on being denied.
+    /// migrations restrict access to them. Default: false, because tests may rely on being denied; true at level 2.
     /// </summary>
     public bool OwnDumpedObjects { get; init => field = _assigned.Add(value); }
 
@@ -304,7 +305,9 @@ public sealed record PostgresSpec : ITopologySpec
 
     void ITopologySpec.AddServices(IServiceCollection services) => services.AddPostgres();
 
-    static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<PostgresSpec>("Postgres");
+    static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services
+        .AddArmadilloSection<PostgresSpec>("Postgres")
+        .AddArmadilloDefault(level: 2, "Postgres:OwnDumpedObjects", "true");
 
     internal NpgsqlDataSource CreateDataSource(string connectionString)
     {

@@ -121,6 +121,22 @@ public sealed class SpecConfigurationTests
             Assert.Throws<ConfigurationException>(() => services.GetConfiguredSpec<SingleServerSpec>()).Problems);
     }
 
+    [Fact]
+    public void Level_2_fills_in_only_what_code_and_settings_leave_unset()
+    {
+        using var services = Build(("Defaults", "2"), ("ArangoDb:Cluster:ResetData", "false"));
+
+        Assert.Equal((true, true), Apply(new SingleServerSpec()));
+        Assert.Equal((true, false), Apply(new ClusterSpec()));
+        Assert.Equal((false, false), Apply(new SingleServerSpec { AllowListingDatabases = false, ResetData = false }));
+
+        (bool, bool) Apply(ArangoSpec fromCode)
+        {
+            var spec = (ArangoSpec)SystemSettings.ApplyToServer(services, fromCode);
+            return (spec.AllowListingDatabases, spec.ResetData);
+        }
+    }
+
     private static ServiceProvider Build(params (string Key, string Value)[] keys) => Build(keys, []);
 
     private static ServiceProvider Build((string Key, string Value)[] keys, (string Name, string Value)[] variables, string testDirectory = "/no/such/directory") => new ServiceCollection()

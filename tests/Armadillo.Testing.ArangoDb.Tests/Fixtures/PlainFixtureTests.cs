@@ -149,6 +149,18 @@ public sealed class PlainFixtureTests
     }
 
     [Fact]
+    public async Task Only_a_test_that_is_refused_the_list_of_databases_is_told_the_setting_and_its_level()
+    {
+        await using var tests = new TestSeries<OneServer>(() => new());
+
+        var listing = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/database"));
+        var other = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/collection"));
+
+        Assert.Matches("hint: GET /_api/database got status 401.*ArangoDb:AllowListingDatabases.*level 2", listing);
+        Assert.DoesNotContain("hint:", other, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_user_of_a_fresh_database_finds_it_in_the_list_and_cannot_read_shared_documents()
     {
         await using var tests = new TestSeries<Seeded>(() => new());

@@ -52,7 +52,7 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
         {
             const string Owner = "SELECT tableowner::text FROM pg_tables WHERE tablename = 'teas'";
             Assert.Equal("postgres", await earlier.Queue.MainDatabase.ExecuteScalarAsync<string>(Owner));
-            Assert.Contains("OWNER TO postgres", await ExplainAsync(earlier, "TABLE teas"), StringComparison.Ordinal);
+            Assert.Matches("OWNER TO postgres.*Postgres:OwnDumpedObjects.*level 2", await ExplainAsync(earlier, "TABLE teas"));
         }
 
         await using var tests = new TestSeries<TeaRoom>(() => new TeaRoom(spec with { OwnDumpedObjects = true }));
@@ -94,6 +94,15 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
         await using var server = await StartAsync(OnSharedServer(await SaveAsync(dump)));
 
         Assert.Matches($"line {line} of migration '.*dump.sql' has OWNER TO postgres", await ExplainAsync(server, "TABLE teas"));
+    }
+
+    [Fact]
+    public async Task The_hint_does_not_name_the_setting_where_that_would_not_help()
+    {
+        var dump = Migration.FromSql(await DumpAsync(Teas + "GRANT SELECT ON cups TO PUBLIC"));
+        await using var server = await StartAsync(OnSharedServer(dump) with { OwnDumpedObjects = false });
+
+        Assert.EndsWith("Superuser = true in the PostgresSpec.", await ExplainAsync(server, "TABLE teas"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -83,10 +83,11 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
     }
 
     /// <summary>Runs a test whose constructor gets the arguments.</summary>
-    public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunAsync(Func<Task> bodyAsync, IReadOnlyList<object> arguments)
+    public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunAsync(
+        Func<Task> bodyAsync, IReadOnlyList<object> arguments, Type? testClass = null)
     {
         var test = new Test($"test {Interlocked.Increment(ref _count)}");
-        var scope = await _run.BeginAsync(test, typeof(object), arguments, []);
+        var scope = await _run.BeginAsync(test, testClass ?? typeof(object), arguments, []);
         scope.Enter();
         var failure = await Record.ExceptionAsync(bodyAsync);
         var problems = await scope.EndAsync(failure is null ? TestOutcome.Passed : TestOutcome.Failed, failure);

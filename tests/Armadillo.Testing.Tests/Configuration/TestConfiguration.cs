@@ -12,6 +12,8 @@ internal sealed class TestConfiguration : IDisposable
 
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("armadillo-configuration-").FullName;
 
+    public string? ProjectLevel { get; set; }
+
     public TestConfiguration WithFile(string json, string name = "armadillo.json")
     {
         System.IO.File.WriteAllText(Path.Combine(Directory, name), json);
@@ -27,7 +29,8 @@ internal sealed class TestConfiguration : IDisposable
     public ServiceProvider Build(Action<IServiceCollection>? add = null)
     {
         var variables = new ConfigurationBuilder().AddInMemoryCollection(_variables).Build();
-        var services = new ServiceCollection().AddSingleton(new ConfigurationEnvironment(Directory, variables)).AddArmadillo();
+        var environment = new ConfigurationEnvironment(Directory, variables) { ProjectLevel = ProjectLevel };
+        var services = new ServiceCollection().AddSingleton(environment).AddArmadillo();
         add?.Invoke(services);
         return services.BuildServiceProvider();
     }

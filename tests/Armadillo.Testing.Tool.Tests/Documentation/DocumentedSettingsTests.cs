@@ -56,6 +56,18 @@ public sealed partial class DocumentedSettingsTests : IDisposable
             key.Path.Split(':') is ["ArangoDb", "Cluster" or "Agency", var name] && typeof(ArangoSpec).GetProperty(name) is not null;
     }
 
+    [Fact]
+    public void Level_2_has_exactly_the_rows_of_its_page()
+    {
+        var documented = Page.Read("docs/reference/defaults.md").Text.Split('\n')
+            .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
+            .Select(line => line.Replace("`", "", StringComparison.Ordinal).Split('|', StringSplitOptions.TrimEntries))
+            .Select(cells => new LevelDefault(2, cells[1], cells[3]));
+        var rows = WithKits(new ServiceCollection()).Select(service => service.ImplementationInstance).OfType<LevelDefault>();
+
+        Assert.Equal(documented.ToHashSet(), rows.ToHashSet());
+    }
+
     [Theory]
     [MemberData(nameof(Settings))]
     public void Every_setting_can_be_used_with_and_without_its_kit(string path, string value)
@@ -112,6 +124,7 @@ public sealed partial class DocumentedSettingsTests : IDisposable
         _ when key.Path.EndsWith("ListenAddress", StringComparison.Ordinal) => "127.0.0.1",
         _ when key.Path == nameof(ArmadilloOptions.Sweep) => "races",
         _ when key.Path == nameof(ArmadilloOptions.SweepShard) => "2/4",
+        _ when key.Path == nameof(LevelSetting.Defaults) => "2",
         _ => "10",
     };
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.Configuration;
@@ -5,8 +6,8 @@ using Microsoft.Extensions.Configuration;
 namespace Armadillo.Testing.Configuration;
 
 /// <summary>
-/// The configuration of one container: the file <c>armadillo.json</c>, then configurations given in code, then the variables
-/// <c>ARMADILLO_*</c>. Later ones win. Read when first needed; all problems are reported at once.
+/// The configuration of one container: the level of defaults, the file <c>armadillo.json</c>, configurations given in code, and the
+/// variables <c>ARMADILLO_*</c>. Later ones win. Read when first needed; all problems are reported at once.
 /// </summary>
 internal sealed class ArmadilloConfiguration
 {
@@ -16,13 +17,19 @@ internal sealed class ArmadilloConfiguration
 
     private readonly IReadOnlyList<RegisteredSection> _sections;
     private readonly IConfiguration? _values;
+    private readonly IReadOnlyCollection<string> _keysFromLevel = [];
 
     /// <exception cref="ConfigurationException">A key or variable is unknown, or its value cannot be used.</exception>
-    public ArmadilloConfiguration(IEnumerable<RegisteredSection> sections, IEnumerable<RegisteredConfiguration> registeredConfigurations, ConfigurationEnvironment environment)
+    public ArmadilloConfiguration(
+        IEnumerable<RegisteredSection> sections,
+        IEnumerable<RegisteredConfiguration> registeredConfigurations,
+        IEnumerable<LevelDefault> levelDefaults,
+        ConfigurationEnvironment environment)
     {
         var fileFromVariable = environment.Variables[FileVariable[VariablePrefix.Length..]] is { Length: > 0 } name ? name : null;
         var path = Path.GetFullPath(fileFromVariable ?? FileName, environment.BaseDirectory);
-        if (!File.Exists(path) && !registeredConfigurations.Any() && !environment.Variables.GetChildren().Any())
+        if (!File.Exists(path) && !registeredConfigurations.Any() && !environment.Variables.GetChildren().Any()
+            && environment.ProjectLevel is null)
         {
             // Nothing is set in most runs. Finding out by reflection what could be set costs more than the rest of the container.
             _sections = [];
@@ -38,8 +45,13 @@ internal sealed class ArmadilloConfiguration
         }
 
         values.AddVariables(environment.Variables);
+        var level = ReadLevel(values, environment);
+        _keysFromLevel = values.AddDefaults(levelDefaults.Where(row => row.Level <= level));
         _values = new ConfigurationBuilder().AddInMemoryCollection(values.Build()).Build();
     }
+
+    /// <summary>Returns whether a setting has its value from the level of defaults, because no other source sets it.</summary>
+    public bool IsFromLevel(string key) => _keysFromLevel.Contains(key);
 
     /// <summary>Returns whether <see cref="Bind"/> may change an object.</summary>
     public bool HasSectionFor(object target) => _sections.Any(section => section.TargetType.IsInstanceOfType(target));
@@ -60,6 +72,19 @@ internal sealed class ArmadilloConfiguration
     private IEnumerable<IConfiguration> GetSections(object target) => _sections
         .Where(section => section.TargetType.IsInstanceOfType(target))
         .Select(section => section.Path.Length == 0 ? _values! : _values!.GetSection(section.Path));
+
+    private static int ReadLevel(ConfigurationValues values, ConfigurationEnvironment environment)
+    {
+        var (text, source) = values.Take(nameof(LevelSetting.Defaults))
+            ?? (environment.ProjectLevel ?? "1", "The project's ArmadilloDefaults");
+        if (int.TryParse(text, CultureInfo.InvariantCulture, out var level) && level is >= 1 and <= DefaultsLevels.Newest)
+        {
+            return level;
+        }
+
+        values.Problems.Add($"{source} is '{text}'; it must be a level of defaults from 1 to {DefaultsLevels.Newest}.");
+        return 1;
+    }
 
     private static void ReadFile(ConfigurationValues values, string path, string? fileFromVariable)
     {
@@ -102,6 +127,12 @@ internal sealed record RegisteredConfiguration(IConfiguration Configuration, str
 /// <summary>The directory of the test assembly and the variables without their prefix, as values, so that tests can supply their own.</summary>
 internal sealed record ConfigurationEnvironment(string BaseDirectory, IConfiguration Variables)
 {
+    /// <summary>The build property <c>ArmadilloDefaults</c>; null for a project without it.</summary>
+    public string? ProjectLevel { get; init; }
+
     public static ConfigurationEnvironment FromCurrentProcess() => new(
-        AppContext.BaseDirectory, new ConfigurationBuilder().AddEnvironmentVariables(ArmadilloConfiguration.VariablePrefix).Build());
+        AppContext.BaseDirectory, new ConfigurationBuilder().AddEnvironmentVariables(ArmadilloConfiguration.VariablePrefix).Build())
+    {
+        ProjectLevel = AppContext.GetData("Armadillo.Testing.Defaults") as string,
+    };
 }

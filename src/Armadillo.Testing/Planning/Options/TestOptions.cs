@@ -131,7 +131,9 @@ public sealed class TestOptions
     /// <summary>The fixture's <c>TestsShareData</c>. As an option, it keeps the fixture off the servers of those that are reset.</summary>
     internal bool SharesData { get; set; }
 
-    /// <summary>The behavior of the tests that follow a crash. By default, they fail immediately with the cause.</summary>
+    /// <summary>
+    /// The behavior of the tests that follow a crash. By default, they fail immediately with the cause; at level 2, they get new servers.
+    /// </summary>
     public CrashBehavior AfterCrash { get; set; } = CrashBehavior.FailFast;
 
     /// <summary>
@@ -161,6 +163,7 @@ public sealed class TestOptions
     /// <summary>
     /// The maximum number of topologies for equal fixtures, 1 or more. When a test class would have to wait for another, it gets a topology
     /// of its own, and hands it to the next class at its end. Default: 1, so that the tests take turns; no limit for a <c>WebFixture</c>.
+    /// At level 2, the default is 16 for both.
     /// </summary>
     /// <remarks>
     /// A pool grows only while classes are waiting and memory is free. <c>OnStartedAsync</c> and <c>OnceAsync</c> run once for each of its
@@ -176,9 +179,16 @@ public sealed class TestOptions
 
     /// <summary>
     /// Whether the library reads fields, stacks and compiled code to find out what test classes share. It applies to the whole run, so set
-    /// it in the configuration. Default: on; the templates turn it off.
+    /// it in the configuration. Default: on; off at level 2.
     /// </summary>
     public InferenceMode Inference { get; set; }
+
+    /// <summary>
+    /// Whether NUnit creates a <c>[TopologyTests]</c> class anew for each test if its constructor asks for more than fixtures. A
+    /// <c>[FixtureLifeCycle]</c> attribute or a one-time method that is not static takes precedence. This applies to the whole run, so set
+    /// it in the configuration. Default: false; true at level 2.
+    /// </summary>
+    public bool InstancePerTest { get; set; }
 
     /// <summary>
     /// The maximum growth in a server's file descriptors during a test, 0 or more. A test that exceeds the limit fails, because the server

@@ -23,6 +23,9 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     /// <summary>The <see cref="ServerRequest.Number"/> of the last request.</summary>
     public long Count => Interlocked.Read(ref _count);
 
+    /// <summary>Called in the execution context of the sender of a request. Returns the sender's test; null for none.</summary>
+    public Func<TestIdentity?>? NoteSender { get; set; }
+
     /// <summary>Records until it is disposed.</summary>
     public void Start()
     {
@@ -82,6 +85,8 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
             error is not null || activity.Status == ActivityStatusCode.Error)
         {
             IsOwn = LibraryWork.IsCurrent,
+            Test = LibraryWork.IsCurrent ? null : NoteSender?.Invoke(),
+            HttpStatus = activity.GetTagItem("http.response.status_code") as int?,
             Number = Interlocked.Increment(ref _count),
             Ending = text.Length > MaxTextLength ? text[^MaxTextLength..] : "",
         });
@@ -112,6 +117,13 @@ internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, str
     /// <summary>Whether this library has sent it for its own purposes, for example as a health check.</summary>
     [JsonIgnore]
     public bool IsOwn { get; init; }
+
+    /// <summary>The test that has sent it; null when that is unknown.</summary>
+    [JsonIgnore]
+    public TestIdentity? Test { get; init; }
+
+    [JsonIgnore]
+    public int? HttpStatus { get; init; }
 
     /// <summary>Its position among all requests of the topology, from 1.</summary>
     [JsonIgnore]

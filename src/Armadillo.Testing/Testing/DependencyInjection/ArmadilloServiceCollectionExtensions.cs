@@ -1,5 +1,6 @@
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.CallbackServers;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Network;
@@ -65,6 +66,7 @@ public static class ArmadilloServiceCollectionExtensions
         services.AddOptions<TestOptions>();
         UnsetDefaults.AddTo(services);
         services.AddArmadilloSection<TestOptions>("Tests");
+        DefaultsLevels.AddTo(services);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TestOptions>, TestOptionsValidator>());
         services.TryAddSingleton<BaselineStore>();
         services.TryAddSingleton<SetUpData>();

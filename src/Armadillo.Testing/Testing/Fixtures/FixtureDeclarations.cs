@@ -18,12 +18,14 @@ internal sealed class FixtureDeclarations(FixtureDefinition definition, FixtureH
         if (TestScope.Find(Run) is { } test)
         {
             Owners.Add(test);
+            Run!.StartedFixtures.NoteOwner(definition.Fixture, test, test.SetUp);
             return true;
         }
 
         if (SetUpScope.Current is { } scope)
         {
             Owners.Add(scope);
+            scope.Run.StartedFixtures.NoteOwner(definition.Fixture, test: null, scope);
             return true;
         }
 

@@ -4,6 +4,7 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Specs;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Fixtures;
@@ -32,7 +33,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     private readonly CancellationTokenSource _stopping = new();
     private readonly AsyncLocal<bool> _isCallerStarting = new();
     private readonly AsyncLocal<bool> _isCallerPreparing = new();
-    private volatile FixtureState _state;
+    private volatile FixtureState _state = EqualFixtures.TryTakeSample(definition) ? FixtureState.Stopped : FixtureState.Created;
     private Task _start = Task.CompletedTask;
     private TestBed? _testBed;
 
@@ -302,6 +303,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             var preparation = new Preparation(definition.Fixture, dataKey, token => PrepareAsync(testBed, token))
             {
                 IsRecorded = definition.CreatesData && SharesServers,
+                CanHaveOwnServers = () => CopyConflicts.Find(testBed.Topology.Plan.Spec) is null,
             };
             await testBed.CreateDataAsync(preparation, _stopping.Token).ConfigureAwait(false);
         }

@@ -21,14 +21,27 @@ internal sealed class ObservationRequests(Type fixtureType, AssemblyRun? run)
 
     /// <summary>Returns whether a constructor has a parameter.</summary>
     /// <param name="parameterType">The type of the parameter.</param>
-    /// <param name="includesOtherFixtures">Whether the classes of other fixtures count too.</param>
-    public bool AsksFor(Type parameterType, bool includesOtherFixtures) =>
-        Any(type => ListParameterTypes(type).Contains(parameterType) && (includesOtherFixtures || MayUseFixture(type)));
+    /// <param name="mayShareWith">Returns whether the classes of another fixture count too.</param>
+    public bool AsksFor(Type parameterType, Predicate<Type> mayShareWith)
+    {
+        // The comparison with other fixtures costs more, so it comes last.
+        return Any(type => Asks(type) && MayUseFixture(type)) || Any(type => Asks(type) && ListAll(type).Exists(mayShareWith));
+
+        bool Asks(Type testClass) => ListParameterTypes(testClass).Contains(parameterType);
+
+        static List<Type> ListAll(Type testClass) => [.. ListFixtures(testClass), .. AssemblyWideFixtures.ListTypes(testClass.Assembly)];
+    }
 
     private static bool IsMarked(ICustomAttributeProvider place) => place.IsDefined(typeof(ObserveConnectionsAttribute), inherit: true);
 
     private static IEnumerable<Type> ListParameterTypes(Type type) =>
         TestClasses.GetConstructorParameters(type).Select(parameter => parameter.ParameterType);
+
+    private static List<Type> ListFixtures(Type testClass) =>
+    [
+        .. ListParameterTypes(testClass).Concat(TestClasses.GetDeclaredFixtures(testClass))
+            .Where(type => type.IsAssignableTo(typeof(ITopologyFixture)) && !type.ContainsGenericParameters),
+    ];
 
     private static Type[] ListClasses(Assembly assembly) =>
     [
@@ -51,8 +64,7 @@ internal sealed class ObservationRequests(Type fixtureType, AssemblyRun? run)
 
     private bool MayUseFixture(Type testClass)
     {
-        var declared = ListParameterTypes(testClass).Concat(TestClasses.GetDeclaredFixtures(testClass))
-            .Where(type => type.IsAssignableTo(typeof(ITopologyFixture)) && !type.ContainsGenericParameters).ToList();
+        var declared = ListFixtures(testClass);
         return declared.Count == 0
             || declared.Exists(type => type.IsAbstract ? type.IsAssignableFrom(fixtureType) : type == fixtureType)
             || AssemblyWideFixtures.ListTypes(testClass.Assembly).Contains(fixtureType);

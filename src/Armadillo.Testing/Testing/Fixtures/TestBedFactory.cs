@@ -1,5 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
@@ -95,15 +96,23 @@ internal static class TestBedFactory
                 options.Sharing = FindConfiguredSharing(services, fallback: TopologySharing.EqualSpecs);
             }
 
+            // Code that starts a fixture itself may be a static initializer, for which the constructor of a sample could wait.
+            var equal = new EqualFixtures(definition, spec, needsOwnServers ? null : assemblyRun);
+            var isShared = options.Sharing == TopologySharing.EqualSpecs;
+
             // Equal fixtures must get the same result, or they would no longer share their servers.
             services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.Lifecycle.ObservesClients = services
                 .GetServices<KitFailurePoints>()
-                .Any(points => observation.AsksFor(points.Type, includesOtherFixtures: options.Sharing == TopologySharing.EqualSpecs));
+                .Any(points => observation.AsksFor(points.Type, mayShareWith: other => isShared && equal.MayInclude(other)));
             var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
             {
                 Summary = assemblyRun?.TimeSummary,
                 WarnOnce = assemblyRun is null ? null : assemblyRun.WarnOnce,
-                OnStarted = FailurePointOwnership.ApplyToRequestPoints,
+                OnStarted = topology =>
+                {
+                    FailurePointOwnership.ApplyToRequestPoints(topology);
+                    topology.Parts.Requests.NoteSender = () => assemblyRun?.StartedFixtures.NoteRequest(topology);
+                },
             };
             ApplyAssumptions(testBed, assemblyRun);
             return CreateCandidate(definition, testBed, registrations, needsOwnServers);
@@ -144,6 +153,13 @@ internal static class TestBedFactory
 
     private static void ApplyAssumptions(TestBed testBed, AssemblyRun? assemblyRun)
     {
+        var configuration = testBed.Services.GetRequiredService<ArmadilloConfiguration>();
+        if (assemblyRun is { RequiresDeclarations: false } && configuration.IsFromLevel($"Tests:{nameof(TestOptions.Inference)}"))
+        {
+            // The services of the assembly have overridden the level, and a fixture does not see those.
+            testBed.Options.Inference = InferenceMode.On;
+        }
+
         if (assemblyRun is { RequiresDeclarations: false } && testBed.Options.Inference == InferenceMode.Off)
         {
             throw new InvalidOperationException($"Tests:Inference is a setting of the whole run, so {testBed.FixtureName} cannot set it. "
@@ -160,7 +176,8 @@ internal static class TestBedFactory
         if (assumptions.CreateStartupPolicy is null)
         {
             throw new InvalidOperationException(
-                $"{nameof(TestOptions.BaselineAfterStartup)} has no effect, because Tests:Inference is Off. {StartupAdvice.Replacement}");
+                $"{nameof(TestOptions.BaselineAfterStartup)} has no effect, because Tests:Inference is Off, as it is at level 2. "
+                + StartupAdvice.Replacement);
         }
 
         testBed.Services.GetRequiredService<BaselineStore>().CreateStartupPolicy = assumptions.CreateStartupPolicy;

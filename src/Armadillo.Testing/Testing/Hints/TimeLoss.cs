@@ -1,3 +1,5 @@
+using Armadillo.Testing.Configuration;
+
 namespace Armadillo.Testing.Hints;
 
 /// <summary>A cause that the summary at the end of a run names.</summary>
@@ -32,7 +34,7 @@ internal sealed record TimeLoss(string Cause, string? Remedy)
 
     public static TimeLoss OneTopology { get; } = new(
         "equal fixtures share one topology",
-        $"To give parallel classes a topology each, set {PoolSize}, as in ARMADILLO_TESTS__POOL_SIZE=8.");
+        $"To give parallel classes a topology each, set {PoolSize}, as in ARMADILLO_TESTS__POOL_SIZE=16. {DefaultsLevels.Level2Advice}");
 
     public static TimeLoss OneFixture { get; } = new(
         "they use the same instance of the fixture",

@@ -91,6 +91,21 @@ public sealed class KitBuilder<TServer>
         return this;
     }
 
+    /// <summary>Adds a hint for a failed test with an isolated resource, if a server has refused its last HTTP request.</summary>
+    /// <typeparam name="TResource">The type of the resource.</typeparam>
+    /// <param name="explain">
+    /// Gets a server, the method and path of the request, and the status. Returns the cause and the remedy, or else <see langword="null"/>.
+    /// </param>
+    /// <returns>This builder.</returns>
+    public KitBuilder<TServer> WithRequestHint<TResource>(Func<TServer, string, int, string?> explain)
+    {
+        ArgumentNullException.ThrowIfNull(explain);
+        _services.AddSingleton(provider => new KitRequestHint(typeof(TResource), (request, status) => provider
+            .GetRequiredService<KitServers<TServer>>().All
+            .Select(server => explain(server, request, status)).FirstOrDefault(hint => hint is not null)));
+        return this;
+    }
+
     /// <summary>Adds a hint to a failed test about the state in which it has found a server.</summary>
     /// <param name="findAsync">Runs before each test with exclusive access, and returns the hint or null. It must be quick.</param>
     public KitBuilder<TServer> WithStateHint(Func<TServer, CancellationToken, Task<string?>> findAsync)

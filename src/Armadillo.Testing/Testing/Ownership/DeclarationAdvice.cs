@@ -11,7 +11,8 @@ internal static class DeclarationAdvice
         $"write [assembly: AssemblyWideFixture(typeof({fixture}))], and get the fixture with AssemblyWideFixture.Get<{fixture}>()";
 
     public static InvalidOperationException RefuseUndeclared(string fixture, string user) => new(
-        $"{user} uses {fixture} without declaring it, and Tests:Inference is Off. For all tests, {ForAssembly(fixture)}. For one class, "
+        $"{user} uses {fixture} without declaring it, and Tests:Inference is Off, as it is at level 2. "
+        + $"For all tests, {ForAssembly(fixture)}. For one class, "
         + $"ask for {fixture} in its constructor. For a fixture that you create yourself, write await fixture.StartAsync() in each set-up "
         + "or test that owns it.");
 }

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Ownership;
 
@@ -83,7 +84,8 @@ internal sealed class SetUpRequests(SetUp setUp, OnceOnlyWork work) : ITracedReq
         if (count == RequestsWorthAHint)
         {
             setUp.Run.WarnOnce($"note: the library checks each request of a large set-up for work that {guard.Name} guards, which takes "
-                + "time. To save it, set Tests:ClassSetUps=PerClass or Tests:Inference=Off, and share data with OnceAsync.");
+                + "time. To save it, share data with OnceAsync, and set Tests:ClassSetUps=PerClass or Tests:Inference=Off. "
+                + DefaultsLevels.Level2Advice);
         }
 
         return count <= MaxCountsOutsideOfWork;

@@ -76,6 +76,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         Observer = Assumptions.Observe(this);
         SetUps = new RunSetUps(this);
         OwnFixtures = new AssemblyWideFixtures(this);
+        StartedFixtures = new StartedFixtures(this);
         _testFixtures = new TestFixtureStarter(this);
         ApplicationHosts.Built += NotePossibleClient;
     }
@@ -91,6 +92,10 @@ public sealed class AssemblyRun : IAsyncDisposable
     /// the copies of requests reach the tests' mocks.
     /// </summary>
     public string? ReasonToIgnoreFailures => SuiteSweep is null ? null : "It has failed, which does not count while the suite is swept.";
+
+    /// <inheritdoc cref="TestOptions.InstancePerTest"/>
+    public bool InstancePerTest =>
+        TryConfigure(() => _services.GetRequiredService<IOptions<TestOptions>>().Value) is { InstancePerTest: true };
 
     /// <summary>The assembly whose attributes and test classes apply to the fixtures. Default: that of each fixture.</summary>
     public Assembly? TestAssembly { get; init; }
@@ -131,6 +136,8 @@ public sealed class AssemblyRun : IAsyncDisposable
     internal RunObserver Observer { get; }
 
     internal AssemblyWideFixtures OwnFixtures { get; }
+
+    internal StartedFixtures StartedFixtures { get; }
 
     /// <summary>How many tests have begun.</summary>
     internal int TestCount => Volatile.Read(ref _testCount);
@@ -239,6 +246,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         HasEnded = true;
         ApplicationHosts.Built -= NotePossibleClient;
         Observer.OnEnded();
+        StartedFixtures.WarnOfUndeclared();
         if (SuiteSweep is { } sweep && CanSweepSuite)
         {
             await problems.TryAsync(() => Task.Run(() => sweep.EndRun(problems))).ConfigureAwait(false);
@@ -306,7 +314,11 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal void Add(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Add(fixture));
 
-    internal void Remove(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
+    internal void Remove(ITopologyFixture fixture)
+    {
+        ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
+        StartedFixtures.Remove(fixture);
+    }
 
     private static string? FindMissingTool(IEnumerable<object> requirements) =>
         requirements.OfType<RequiresToolAttribute>().Select(tool => tool.FindSkipReason()).FirstOrDefault(reason => reason is not null);

@@ -79,6 +79,10 @@ public sealed class SetUpScope
 
     internal bool IsWholeRun => _description.IsWholeRun;
 
+    /// <summary>Whether its teardown, or that of a scope around it, may still run before the last test of the run has ended.</summary>
+    internal bool HasPendingTearDown =>
+        !IsWholeRun && ((SetUp.Phase != SetUpPhase.Ended && (IsClass || _description.HasCode)) || _parent?.HasPendingTearDown is true);
+
     /// <summary>The fixtures whose addresses its code, or that of a scope around it, may have stored.</summary>
     internal IEnumerable<ITopologyFixture> KnownFixtures => _used.Keys.Concat(OuterFixtures);
 
@@ -109,6 +113,12 @@ public sealed class SetUpScope
             {
                 await SetUp.Observer.WaitForTurnAsync(canBeFirst: true).ConfigureAwait(false);
                 List<ITopologyFixture> known = [.. _taken.Keys, .. OuterFixtures, .. SetUp.Observer.FindKnownFixtures()];
+                if (SetUp.Phase == SetUpPhase.SettingUp)
+                {
+                    var hasServers = known.Count > 0 || _description.FixtureTypes.Any(TestClasses.IsFixture);
+                    known.AddRange(Run.StartedFixtures.FindPossiblyUsed(Type, this, hasServers));
+                }
+
                 await TakeAsync(known, isBeforeCode: true).ConfigureAwait(false);
             });
         }

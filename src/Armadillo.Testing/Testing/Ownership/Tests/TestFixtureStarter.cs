@@ -20,8 +20,12 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
         }
 
         await applications.StartAsync().ConfigureAwait(false);
-        var held = run.FindOwnedFixtures(setUp, testClass.Assembly).Concat(setUp?.TiedFixtures ?? []);
-        return run.Observer.Complete(new TestFixtures(testClass, arguments, declared, [.. held.Except(declared)]) { SetUp = setUp });
+        var held = run.FindOwnedFixtures(setUp, testClass.Assembly).Concat(setUp?.TiedFixtures ?? []).Except(declared).ToList();
+        return run.Observer.Complete(new TestFixtures(testClass, arguments, declared, held)
+        {
+            SetUp = setUp,
+            PossiblyUsed = run.StartedFixtures.FindPossiblyUsed(testClass, setUp, hasServers: declared.Count + held.Count > 0),
+        });
     }
 
     /// <summary>

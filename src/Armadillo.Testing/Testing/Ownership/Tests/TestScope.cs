@@ -60,6 +60,8 @@ public sealed class TestScope
 
     internal TestOnceCalls OnceCalls { get; }
 
+    internal TestIdentity Identity => _run.Test;
+
     internal Type TestClass => _fixtures.TestClass;
 
     /// <summary>The set-up of its class; null when the adapter knows none.</summary>
@@ -290,7 +292,7 @@ public sealed class TestScope
     private List<LeaseRequest> CreateLeaseRequests()
     {
         var requests = new List<LeaseRequest>();
-        foreach (var group in _fixtures.Declared.Concat(_fixtures.Held).GroupBy(fixture => fixture.TestBed))
+        foreach (var group in _fixtures.Declared.Concat(_fixtures.Held).Concat(_fixtures.PossiblyUsed).GroupBy(fixture => fixture.TestBed))
         {
             // The class that owns a fixture which this test has only found may have disposed it meanwhile.
             if (group.Key is not { } testBed)

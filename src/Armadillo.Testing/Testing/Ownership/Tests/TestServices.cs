@@ -1,4 +1,5 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
@@ -59,7 +60,8 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
             throw new TestServiceException(
                 $"{testClass.Name} asks for {type.Name} in its constructor, which belongs to one test, but its instance serves several. "
                 + "Let the framework create an instance for each test. With NUnit, put [FixtureLifeCycle(LifeCycle.InstancePerTestCase)] "
-                + "on the class or the assembly.");
+                + "on the class, and make its one-time methods static. Tests:InstancePerTest replaces that attribute. "
+                + DefaultsLevels.Level2Advice);
         }
 
         if (belongsToTest)

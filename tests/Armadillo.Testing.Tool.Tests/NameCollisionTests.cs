@@ -1,0 +1,65 @@
+using Armadillo.Testing.Analyzers;
+using Armadillo.Testing.Tool.Tests.Documentation;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Armadillo.Testing.Tool.Tests;
+
+/// <summary>Compiles files beside the imports that <c>ArmadilloDefaults</c> adds.</summary>
+public sealed class NameCollisionTests
+{
+    private const string Application = """
+        namespace Shop
+        {
+            public class Note { public string Price; public static Note Empty; }
+            public enum Condition { Used }
+            public class ExclusiveAccessAttribute(int count) : System.Attribute;
+        }
+
+        namespace Mail { public class Note { public string Subject; } }
+        """;
+
+    private const string UsesNote = "using Shop; class A { string M(Note note) => note.Price; }";
+
+    [Theory]
+    [InlineData("using System.Diagnostics; class A { object M() => new StackFrame(1).GetMethod(); }")]
+    [InlineData(UsesNote)]
+    [InlineData("using Shop; class A { object M() => Condition.Used; }")]
+    [InlineData("using Shop; class A { bool M(object o) => o switch { Note => true, _ => false }; }")]
+    [InlineData("using Shop; class A { Note Note => Note.Empty; }")]
+    [InlineData("using Shop; [ExclusiveAccess(1)] class A;")]
+    [InlineData("global using Shop;", "class A { object M() => Note.Empty; }")]
+    [InlineData(UsesNote, "class B { int M(int Note) => Note; object N() => new C { Note = 1 }; } class C { public int Note; }")]
+    [InlineData(UsesNote, "namespace Mail.Tests; class B { string M(Note note) => note.Subject; }")]
+    [InlineData(UsesNote, "class B { object M(Topology topology, Armadillo.Testing.Note note) => Condition.LogLine(note.Text); }")]
+    [InlineData("class Note { public int Size; }", "class A { int M(Note note) => note.Size; }")]
+    public void A_file_keeps_the_meaning_of_its_names(params string[] files) => Assert.Empty(Compile(files));
+
+    [Theory]
+    [InlineData("using Mail; class B { string M(Note note) => note.Subject; }")]
+    [InlineData("using Note = Mail.Note; class B { string M(Note note) => note.Subject; }")]
+    [InlineData("using Armadillo.Testing; class B { object M() => typeof(Note); }")]
+    public void A_name_with_two_meanings_gets_no_alias_but_the_line_that_leaves_out_the_import(string other)
+    {
+        const string Line = "<ArmadilloExcludedUsings>Armadillo.Testing</ArmadilloExcludedUsings>";
+
+        var problems = Compile([UsesNote, other]);
+
+        Assert.Contains(problems, problem => problem.Contains("CS0104", StringComparison.Ordinal));
+        Assert.Contains(problems, problem => problem.Contains(Line, StringComparison.Ordinal));
+    }
+
+    private static List<string> Compile(string[] files)
+    {
+        var imports = CSharpSyntaxTree.ParseText("global using Armadillo.Testing;", path: "obj/ArmadilloDefaults.g.cs");
+        var compilation = CSharpCompilation.Create(
+            "Tests",
+            [imports, .. files.Append(Application).Select(file => CSharpSyntaxTree.ParseText(file))],
+            Packages.GetAssemblies(Packages.Resolve(["Armadillo.Testing"])),
+            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
+        CSharpGeneratorDriver.Create(new NameCollisionGenerator())
+            .RunGeneratorsAndUpdateCompilation(compilation, out var generated, out var warnings);
+        var errors = generated.GetDiagnostics().Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
+        return [.. warnings.Concat(errors).Select(diagnostic => diagnostic.ToString())];
+    }
+}

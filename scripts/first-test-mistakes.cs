@@ -87,7 +87,7 @@ public sealed class WrongSettingTests(WrongSetting server)
     public void Uses_it() => _ = server.Server;
 }
 
-// The template resets data, and then a database is no leftover.
+// Level 2 resets data, and then a database is no leftover.
 public sealed class Healthy : SingleServerFixture
 {
     protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { ResetData = false };
@@ -105,7 +105,7 @@ public sealed class HealthyTests(Healthy server)
         await server.Server.SendAsync(HttpMethod.Post, "/_api/database", new JsonObject { ["name"] = "forgotten" });
 }
 
-// The template starts fresh servers after a crash.
+// Level 2 starts fresh servers after a crash.
 public sealed class Crashing : SingleServerFixture
 {
     protected override void ConfigureServices(IServiceCollection services) =>

@@ -67,6 +67,8 @@ run_tests() { if [ "$1" = tunit ]; then dotnet run --no-build; else dotnet test 
 
 add() { for package in "$@"; do dotnet add package "$package" >/dev/null; done; }
 
+add_defaults() { sed -i 's|</TargetFramework>|&<ArmadilloDefaults>2</ArmadilloDefaults>|' ./*.csproj; }
+
 create_project() {
     case $1 in
         xunit | xunit3 | nunit | mstest | tunit)
@@ -83,14 +85,16 @@ create_project() {
             dotnet new xunit -o . >/dev/null
             add Armadillo.Testing.Xunit Armadillo.Testing.Postgres
             dotnet add package Npgsql.EntityFrameworkCore.PostgreSQL --version "$([ "$1" = efcore8 ] && echo 8.0.11 || echo 10.0.3)" >/dev/null
+            add_defaults
             first_test "using Xunit;" docs/servers/postgres.md > UnitTest1.cs ;;
         submodule)
             dotnet new xunit -o . >/dev/null
             git -C .. init -q
             git -C .. -c protocol.file.allow=always submodule --quiet add "$documentation" armadillo
             dotnet add reference ../armadillo/src/Armadillo.Testing.Xunit ../armadillo/src/Armadillo.Testing.ArangoDb >/dev/null
+            sed -i 's|</Project>|  <Import Project="../armadillo/src/InRepository.targets" />\n</Project>|' ./*.csproj
             sed -i 's|</Project>|  <Import Project="../armadillo/emulator/InRepository.targets" />\n</Project>|' ./*.csproj
-            echo "[assembly: Armadillo.Testing.ArmadilloTestFramework]" > Assembly.cs
+            add_defaults
             first_test "IClassFixture<ClusterFixture>" > UnitTest1.cs ;;
         *) echo "Unknown framework '$1'. Use xunit, xunit3, xunit4, nunit, mstest, tunit, servers, postgres, efcore8 or submodule." >&2; exit 64 ;;
     esac
@@ -138,8 +142,8 @@ for framework in "$@"; do
         submodule | mstest) ;;
         tunit) ;; # does not compile without the line
         *)
-            sed -i '/^\[assembly: Armadillo/d' ./*.cs
-            dotnet build --nologo -v quiet > build.log
+            grep -h '^global using' obj/Debug/*/ArmadilloDefaults.g.cs > Usings.cs
+            dotnet build --nologo -v quiet -p:ArmadilloDefaults=1 > build.log
             grep -m1 -o "Add the assembly attribute \[assembly: [A-Za-z]*\]" build.log || { cat build.log; echo "The build does not name the missing assembly attribute." >&2; exit 1; } ;;
     esac
 done

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
 using Armadillo.Testing.Chaos;
 

@@ -1,7 +1,5 @@
 using System.Data;
-using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
-using Armadillo.Testing.MariaDb;
 using MySqlConnector;
 
 namespace ChaosRuns;

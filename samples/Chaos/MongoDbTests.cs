@@ -1,6 +1,4 @@
-using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
-using Armadillo.Testing.MongoDb;
 using MongoDB.Bson;
 using MongoDB.Driver;
 

@@ -1,4 +1,3 @@
-using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
 using Armadillo.Testing.Postgres;
 using Npgsql;

@@ -1,5 +1,4 @@
 using System.Data;
-using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
 using Armadillo.Testing.Postgres;
 using Npgsql;

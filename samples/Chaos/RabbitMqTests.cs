@@ -1,7 +1,5 @@
 using System.Text;
-using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
-using Armadillo.Testing.RabbitMq;
 using RabbitMQ.Client;
 
 namespace ChaosRuns;

@@ -1,7 +1,4 @@
-using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
-
-[assembly: ArmadilloTestFramework]
 
 namespace ChaosRuns;
 

@@ -1,7 +1,6 @@
 using System.Data;
 using System.Data.Common;
 using System.Globalization;
-using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
 
 namespace ChaosRuns;

@@ -1,8 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.ArangoDb;
-
-[assembly: ArmadilloTestFramework]
-
 namespace ClusterOperations;
 
 /// <summary>

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Armadillo.Testing;
-using Armadillo.Testing.ArangoDb;
 
 namespace ClusterOperations;
 

@@ -1,5 +1,3 @@
-using Armadillo.Testing;
-
 namespace Etcd;
 
 public sealed class ElectionTests(EtcdCluster etcd, Topology topology, IFaults faults) : IClassFixture<EtcdCluster>

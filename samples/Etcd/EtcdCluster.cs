@@ -1,7 +1,3 @@
-using Armadillo.Testing;
-
-[assembly: ArmadilloTestFramework]
-
 namespace Etcd;
 
 [AllowLinkFaults]

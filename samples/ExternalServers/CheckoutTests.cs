@@ -1,5 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.FailurePoints;
 using WireMock.RequestBuilders;
 using WireMock.ResponseBuilders;
 using WireMock.Server;

@@ -1,4 +1,3 @@
-using Armadillo.Testing;
 using Armadillo.Testing.Postgres.Wire;
 using Armadillo.Testing.Testcontainers;
 using DotNet.Testcontainers.Builders;
@@ -9,8 +8,6 @@ using Testcontainers.PostgreSql;
 using WireMock.RequestBuilders;
 using WireMock.ResponseBuilders;
 using WireMock.Server;
-
-[assembly: ArmadilloTestFramework]
 
 namespace ExternalServers;
 

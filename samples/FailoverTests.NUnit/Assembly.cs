@@ -1,10 +1,7 @@
-using Armadillo.Testing;
 using FailoverTests;
 using Microsoft.Extensions.DependencyInjection;
-using NUnit.Framework;
 
 [assembly: ArmadilloTests(Services = typeof(TestServices))]
-[assembly: FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 
 namespace FailoverTests;
 

@@ -1,5 +1,3 @@
-using Armadillo.Testing.ArangoDb;
-
 namespace FailoverTests;
 
 /// <summary>The cluster for these tests: one method to override. The emulator runs unless ARMADILLO_ARANGOD or armadillo.json name another server.</summary>

@@ -1,8 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.ArangoDb;
-
-[assembly: ArmadilloTestFramework]
-
 namespace FailoverTests;
 
 /// <summary>The cluster for these tests: one method to override. The emulator runs unless ARMADILLO_ARANGOD or armadillo.json name another server.</summary>

@@ -1,6 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.ArangoDb;
-
 namespace FailoverTests;
 
 /// <summary>A test class asks for a running cluster in its constructor and gets it.</summary>

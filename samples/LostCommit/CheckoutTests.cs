@@ -1,9 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.Postgres;
-using Armadillo.Testing.RequestFailures;
-
-[assembly: ArmadilloTestFramework]
-
 namespace LostCommit;
 
 [ObserveConnections]

@@ -1,9 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Postgres;
-
-[assembly: ArmadilloTestFramework]
-
 namespace LostUpdate;
 
 [ObserveConnections]

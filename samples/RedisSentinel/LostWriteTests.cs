@@ -1,4 +1,3 @@
-using Armadillo.Testing;
 using StackExchange.Redis;
 
 namespace RedisSentinel;

@@ -1,8 +1,5 @@
-using Armadillo.Testing;
 using StackExchange.Redis;
 using Condition = Armadillo.Testing.Condition;
-
-[assembly: ArmadilloTestFramework]
 
 namespace RedisSentinel;
 

@@ -1,8 +1,6 @@
 using NATS.Client.JetStream.Models;
 using NATS.Net;
 
-[assembly: ArmadilloTestFramework]
-
 namespace ServerRecipes;
 
 public sealed class Nats() : SystemFixture(

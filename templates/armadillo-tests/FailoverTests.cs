@@ -1,7 +1,5 @@
-#if (server == "arangodb" && server == "postgres")
 using Armadillo.Testing.ArangoDb;
 
-#endif
 namespace ServerTests1;
 
 #if (isXunit)

@@ -1,7 +1,6 @@
-#if (server == "arangodb" && server == "postgres")
+using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb;
 
-#endif
 namespace ServerTests1;
 
 #if (isXunit)

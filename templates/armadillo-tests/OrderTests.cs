@@ -1,7 +1,5 @@
-#if (server == "arangodb" && server == "postgres")
 using Armadillo.Testing.Postgres;
 
-#endif
 namespace ServerTests1;
 
 public sealed class Shop() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE orders (product text)"));

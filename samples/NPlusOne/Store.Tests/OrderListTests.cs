@@ -1,7 +1,4 @@
-using Armadillo.Testing;
-using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Recordings;
-using Armadillo.Testing.RequestFailures;
 using Microsoft.Extensions.DependencyInjection;
 using Store.Web;
 using Xunit.Abstractions;

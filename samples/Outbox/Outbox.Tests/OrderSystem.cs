@@ -1,9 +1,4 @@
-using Armadillo.Testing;
-using Armadillo.Testing.Postgres;
-using Armadillo.Testing.RabbitMq;
 using Outbox.Service;
-
-[assembly: ArmadilloTestFramework]
 
 namespace Outbox.Tests;
 

@@ -1,7 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Postgres;
-
 namespace Outbox.Tests;
 
 public sealed class OrderTests(OrderSystem shop, TestDatabase database) : IClassFixture<OrderSystem>

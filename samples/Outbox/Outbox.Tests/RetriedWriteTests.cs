@@ -1,5 +1,3 @@
-using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.MongoDb;
 using MongoDB.Bson;
 using MongoDB.Driver;
 

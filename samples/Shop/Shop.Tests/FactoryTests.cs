@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using Armadillo.Testing.Postgres;
 
 namespace Shop.Tests;
 

@@ -1,5 +1,3 @@
-using Armadillo.Testing.Postgres;
-
 namespace Shop.Tests;
 
 /// <summary>Each test has a fresh database, so the classes of this file run in parallel on one server.</summary>

@@ -1,6 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.Postgres;
-
 namespace Shop.Tests;
 
 /// <summary>The whole system: PostgreSQL, PgBouncer and the shop's web application, which has a database of its own.</summary>

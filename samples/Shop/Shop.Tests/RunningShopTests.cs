@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using Armadillo.Testing;
-using Armadillo.Testing.Postgres;
 
 namespace Shop.Tests;
 

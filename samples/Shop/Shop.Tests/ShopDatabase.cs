@@ -1,8 +1,3 @@
-using Armadillo.Testing;
-using Armadillo.Testing.Postgres;
-
-[assembly: ArmadilloTestFramework]
-
 namespace Shop.Tests;
 
 /// <summary>The server on which each test gets a database with the result of the migrations.</summary>

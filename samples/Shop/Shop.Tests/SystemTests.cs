@@ -1,8 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using Armadillo.Testing;
-using Armadillo.Testing.Postgres;
-using Armadillo.Testing.Redis;
 
 namespace Shop.Tests;
 

@@ -1,3 +1,0 @@
-using Armadillo.Testing;
-
-[assembly: ArmadilloTestFramework]

@@ -113,6 +113,8 @@
   items:
     - name: Glossary
       href: reference/glossary.md
+    - name: Levels of defaults
+      href: reference/defaults.md
     - name: Configuration
       href: reference/configuration.md
     - name: Alternatives

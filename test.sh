@@ -5,7 +5,8 @@
 #   --quick              Runs the tests of the core, the kits, the sweeps and one adapter, except for the slow ones.
 #   NAME                 Runs the test projects with NAME in their name.
 #   --changed [COMMIT]   Runs those that a change since COMMIT (default: the last commit) can affect.
-#   --matrix             Repeats tests for other versions, frameworks, images and seeds. Without a selection, it implies --all.
+#   --matrix             Repeats tests for other versions, frameworks, images and seeds. Without a selection, it implies --all,
+#                        and then runs the examples and samples of earlier releases on today's packages.
 #   --strict             Does not rerun failed tests. Otherwise up to three that then pass alone are reported as flaky.
 # The three selections install servers as --all does. The last line is: N passed, N failed, N skipped. With CI set, a skip is a failure.
 set -uo pipefail
@@ -34,6 +35,7 @@ main() {
     check_formatting
     test_basic_tier
     test_extended_tier
+    [ -z "${TEST_MATRIX:-}" ] || test_releases
   else
     test_basic_tier
   fi
@@ -81,6 +83,16 @@ test_extended_tier() {
   build_with_servers "$all_projects" Armadillo.Testing.sln true emulator/src/Armadillo.ArangodEmulator
   say "Running all other tests"
   run_tests "$all_projects" --filter 'Tier!=Basic' $(sed 's|.*/|--may-be-empty |' <<<"$basic_projects")
+}
+
+# The last two releases without a tag, and the newest tag before this commit.
+test_releases() {
+  local release
+  for release in 4cc2b9e7 51d3cbcf $(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2>/dev/null); do
+    say "Testing the examples and samples of $release"
+    scripts/test-release.sh "${runner_options[@]}" "$release" "$TESTED_PACKAGES" | tee "$results/output" | sed -uE "/$counts/d"
+    add_counts $? "artifacts/releases/$release/flaky.txt"
+  done
 }
 
 test_selection() {
@@ -153,17 +165,21 @@ run_tests() {
   for project in $1; do assemblies+=("$project/bin/$configuration/net10.0/${project##*/}.dll"); done
 
   # Most test processes live for seconds: compiling their busy methods a second time costs more than it saves.
-  local counts='^([0-9]+) passed, ([0-9]+) failed, ([0-9]+) skipped$'
   DOTNET_TC_CallCountingDelayMs=EA60 dotnet "tests/shared/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" \
     "${@:2}" "${runner_options[@]}" --jobs "${JOBS:-3}" --flaky-file "$results/flaky" --times-file artifacts/test-times.tsv \
     | tee "$results/output" | sed -uE "/$counts/d"
-  local status=$?
-  [ ! -e "$results/flaky" ] || cat "$results/flaky" >> artifacts/flaky.txt
+  add_counts $? "$results/flaky"
+}
+
+# Adds the counts in the last run's output to the totals, and ends the script if that run has failed.
+add_counts() {
+  local status=$1 flaky_file=$2
+  [ ! -e "$flaky_file" ] || cat "$flaky_file" >> artifacts/flaky.txt
   [[ $(tail -1 "$results/output") =~ $counts ]] || fail "The test runner has ended without a result."
   passed=$((passed + BASH_REMATCH[1])) failed=$((failed + BASH_REMATCH[2])) skipped=$((skipped + BASH_REMATCH[3]))
   [ $status = 0 ] || finish 1
   flaky=$((flaky + $(grep -c '^FLAKY ' "$results/output")))
-  [ $flaky -le 3 ] || fail "More than 3 tests of the two tiers are flaky; see artifacts/flaky.txt."
+  [ $flaky -le 3 ] || fail "More than 3 tests of this run are flaky; see artifacts/flaky.txt."
 }
 
 say() { printf '[%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"; }
@@ -181,5 +197,6 @@ finish() {
 }
 
 configuration=${CONFIGURATION:-Debug}
+counts='^([0-9]+) passed, ([0-9]+) failed, ([0-9]+) skipped$'
 runner_options=() passed=0 failed=0 skipped=0 flaky=0 left_out=
 main "$@"

@@ -23,7 +23,7 @@ jobs:
   linux:
     name: All tests on Linux
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
     # test.sh installs Debian's packages and starts a container engine of its own, whose data cannot be on an overlay file system.
     container:
       image: debian:12
@@ -35,7 +35,7 @@ jobs:
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72
       - uses: actions/checkout@v7
         with:
-          # The checks of line width and released API compare with earlier commits.
+          # The checks of line width and released API compare with earlier commits, and --matrix builds earlier releases.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-dotnet@v6
@@ -62,7 +62,7 @@ jobs:
             echo "Attempt $attempt failed."
           done
           exit 1
-      # The repetitions run before a release.
+      # Before a release, --matrix adds the repetitions and scripts/test-release.sh.
       - run: ./test.sh --all --strict ${{ startsWith(github.ref, 'refs/tags/v') && '--matrix' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v7

@@ -80,7 +80,7 @@ internal sealed partial class OwnerHint(PostgresServer server)
         using var dataSource = NpgsqlDataSource.Create(builder);
         using var command = dataSource.CreateCommand($"""
             {OwnedObjects.Definition}
-            , dumped AS (SELECT * FROM objects WHERE {ownership.BelongsToSuperuser})
+            , dumped AS (SELECT * FROM objects WHERE id >= 16384 AND {ownership.BelongsToSuperuser})
             SELECT name, pg_get_userbyid(owner)::text, ({ownership.BelongsToSuperuser} AND {ownership.IsUnrestricted}) IS TRUE FROM objects
             WHERE kind IN ({kinds}) AND strpos($1, name) > 0 AND NOT pg_has_role($2::name, owner, 'USAGE')
             """);

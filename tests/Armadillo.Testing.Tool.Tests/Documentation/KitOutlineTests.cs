@@ -24,7 +24,7 @@ public sealed class KitOutlineTests
         var code = Page.Read(page).Blocks.First().Code;
 
         Assert.StartsWith("using Armadillo.Testing;", code, StringComparison.Ordinal);
-        Assert.Contains("[assembly: ArmadilloTestFramework]", code, StringComparison.Ordinal);
+        Assert.Contains("<ArmadilloDefaults>2</ArmadilloDefaults>", Page.Read(page).Text, StringComparison.Ordinal);
         Assert.Contains("[Fact]", code, StringComparison.Ordinal);
     }
 

@@ -72,7 +72,7 @@ internal sealed class EqualFixtures(FixtureDefinition definition, ITopologySpec 
     }
 
     /// <summary>The constructor of such a class may acquire a resource, publish the instance, or rely on running once.</summary>
-    private static bool MayHaveSideEffects(Type type) => FixtureDisposal.IsCustom(type)
+    private static bool MayHaveSideEffects(Type type) => CustomDisposal.IsImplementedBy(type)
         || AssemblyWideFixtures.ListTypes(type.Assembly).Concat(TestClasses.GetFixturesDeclaredByAssembly(type)).Contains(type)
         || type.GetMembers(BindingFlags.Public | BindingFlags.Static | BindingFlags.FlattenHierarchy)
             .Any(member => member is PropertyInfo or FieldInfo { IsLiteral: false, IsInitOnly: false });

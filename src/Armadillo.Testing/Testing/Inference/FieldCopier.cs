@@ -28,7 +28,7 @@ internal sealed class FieldCopier : PreparationRecorder
         var values = assigned.ToDictionary(field => field, field => field.GetValue(fixture));
         var mutated = before.FindAll(state => !assigned.Contains(state.Field) && state.WasMutated);
         var mustShare = !preparation.CanHaveOwnServers();
-        var mayDispose = FixtureDisposal.IsCustom(fixture.GetType());
+        var mayDispose = CustomDisposal.IsImplementedBy(fixture.GetType());
         var copies = mutated.ConvertAll(state => state.PrepareCopy(mustShare, mayDispose));
         var canAssign = mustShare || !mayDispose || !values.Values.Any(value => HasDisposablePart(Fingerprint.OfPart(fixture, value)));
         return other =>

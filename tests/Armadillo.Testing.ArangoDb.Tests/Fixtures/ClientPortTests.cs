@@ -9,7 +9,6 @@ public sealed class ClientPortTests
     public async Task A_class_that_asks_for_failure_points_moves_the_ports_of_equal_fixtures_only()
     {
         await using var tests = new TestSeries<SingleServerFixture>(() => new EqualShop());
-        await tests.RunAsync(() => Assert.Single(tests.Run.Fixtures));
         await using var asked = tests.Create(() => new AskedShop());
         await using var other = tests.Create(() => new OtherShop());
 
@@ -36,5 +35,8 @@ public sealed class ClientPortTests
 
     private sealed class EqualShop() : MigratedShop("RETURN 'asked'");
 
-    private sealed class OtherShop() : MigratedShop("RETURN 'other'");
+    private sealed class OtherShop() : SingleServerFixture(ArangoMigration.FromAql("RETURN 'other'"))
+    {
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { Migrations = spec.Migrations };
+    }
 }

@@ -17,7 +17,7 @@ public sealed class FixtureObjectTests
         CheckAsync<WithStream>(sharesServers: false, fixture => fixture.Stream);
 
     [Fact]
-    public Task Immutable_items_are_copied_into_the_list_of_each_fixture() => CheckAsync<WithRecords>(sharesServers: true, fixture =>
+    public Task Seeded_items_are_copied_into_the_list_of_each_fixture() => CheckAsync<WithRecords>(sharesServers: true, fixture =>
     {
         Assert.Equal("ann", Assert.Single(fixture.Users).Name);
         return fixture.Users;
@@ -37,7 +37,7 @@ public sealed class FixtureObjectTests
         Assert.NotSame(getObject(tests.Fixture), getObject(second));
     }
 
-    private sealed record User(Guid Id, string Name, DateTimeOffset Created);
+    private sealed record User(Guid Id, string Name, List<string> Roles);
 
     private sealed class Mailer
     {
@@ -65,7 +65,7 @@ public sealed class FixtureObjectTests
         public List<User> Users { get; } = [];
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
-            Task.Run(() => Users.Add(new User(Guid.NewGuid(), "ann", DateTimeOffset.UnixEpoch)), cancellationToken);
+            Task.Run(() => Users.Add(new User(Guid.NewGuid(), "ann", ["admin"])), cancellationToken);
     }
 
     private sealed class WithStream : Library, IAsyncLifetime

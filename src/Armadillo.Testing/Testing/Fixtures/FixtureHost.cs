@@ -33,7 +33,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     private readonly CancellationTokenSource _stopping = new();
     private readonly AsyncLocal<bool> _isCallerStarting = new();
     private readonly AsyncLocal<bool> _isCallerPreparing = new();
-    private volatile FixtureState _state = EqualFixtures.TryTakeSample(definition) ? FixtureState.Stopped : FixtureState.Created;
+    private volatile FixtureState _state;
     private Task _start = Task.CompletedTask;
     private TestBed? _testBed;
 

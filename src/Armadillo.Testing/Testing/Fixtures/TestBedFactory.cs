@@ -96,8 +96,10 @@ internal static class TestBedFactory
                 options.Sharing = FindConfiguredSharing(services, fallback: TopologySharing.EqualSpecs);
             }
 
-            // Code that starts a fixture itself may be a static initializer, for which the constructor of a sample could wait.
-            var equal = new EqualFixtures(definition, spec, needsOwnServers ? null : assemblyRun);
+            var equal = new EqualFixtures(
+                definition.Fixture.GetType(),
+                spec,
+                isSharingChosen: () => FindConfiguredSharing(services, fallback: TopologySharing.Fixture) == TopologySharing.EqualSpecs);
             var isShared = options.Sharing == TopologySharing.EqualSpecs;
 
             // Equal fixtures must get the same result, or they would no longer share their servers.

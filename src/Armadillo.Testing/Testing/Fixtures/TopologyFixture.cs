@@ -357,7 +357,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// <summary>
     /// Override this method to create data that all tests of the fixture use. It is called once per topology, including a fresh one after a
     /// crash. If the method changes the fixture, for example by filling a list, equal fixtures get servers of their own. With
-    /// <see cref="TestOptions.Inference"/>, they still share if the method only assigns fields, or adds immutable items to lists.
+    /// <see cref="TestOptions.Inference"/>, they still share if the method only assigns fields, or fills lists with plain data.
     /// </summary>
     protected virtual Task OnStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -7,7 +7,7 @@ using Armadillo.Testing.TestBeds;
 namespace Armadillo.Testing.Inference;
 
 /// <summary>
-/// Gives equal fixtures what <c>OnStartedAsync</c> has put into the fields of one of them: assigned values, and the immutable items of
+/// Gives equal fixtures what <c>OnStartedAsync</c> has put into the fields of one of them: assigned values, and the new items of
 /// lists and dictionaries. Released suites rely on such fixtures having the same servers. Any other changed object may hold the calls of
 /// its class, or be disposed with its fixture, so the other fixtures then run their own preparation.
 /// </summary>
@@ -70,6 +70,8 @@ internal sealed class FieldCopier : PreparationRecorder
     {
         private readonly object? _value = member.GetValue(fixture);
         private readonly Fingerprint _content = Fingerprint.OfPart(fixture, member.GetValue(fixture));
+        private readonly bool _wasEmpty =
+            member.GetValue(fixture) is ICollection items && FrameworkTypes.Contains(items.GetType()) && items.Count == 0;
 
         public FieldInfo Field => member;
 
@@ -83,12 +85,13 @@ internal sealed class FieldCopier : PreparationRecorder
         public FieldCopy PrepareCopy(bool mustShare, bool mayDispose)
         {
             var refill = PrepareRefill(_value);
-            if (refill is not null && HasOnlyImmutableItems(_value))
+            var content = Fingerprint.OfPart(fixture, _value);
+            var hasOnlyResults = _wasEmpty && !content.RefersToOwner && !HasDisposablePart(content);
+            if (refill is not null && (hasOnlyResults || HasOnlyImmutableItems(_value)))
             {
                 return new FieldCopy(CanApply: other => member.GetValue(other)?.GetType() == _value!.GetType(), Apply);
             }
 
-            var content = Fingerprint.OfPart(fixture, _value);
             if (!mustShare || content.RefersToOwner)
             {
                 // Both fixtures may have got the object from a static field.

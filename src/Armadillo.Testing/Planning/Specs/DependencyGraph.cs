@@ -11,6 +11,10 @@ internal static class DependencyGraph
         return found;
     }
 
+    /// <summary>Returns whether an instance must have stopped before another one is asked to stop.</summary>
+    public static bool StopsBefore(TopologySpec spec, InstanceSpec first, InstanceSpec second) =>
+        first.Role == second.StopsAfterRole || (second.Role != first.StopsAfterRole && GetDependencies(spec, first).Contains(second.Name));
+
     /// <summary>Returns the positions of the instances: one that refers to others comes after them; otherwise the order is that of the spec.</summary>
     public static IEnumerable<int> GetPlanningOrder(TopologySpec spec) => spec.Instances.All(instance => instance.References.Count == 0)
         ? Enumerable.Range(0, spec.Instances.Count)

@@ -117,6 +117,10 @@ public sealed record InstanceSpec
     /// <summary>Dependencies that must be ready before the launch. Default: none.</summary>
     public IReadOnlyList<Dependency> DependsOn { get; init; } = [];
 
+    /// <summary>For kits: a role whose instances stop before this one, although their start does not wait for it. Default: none.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string? StopsAfterRole { get; init; }
+
     /// <summary>The condition that completes the start. Default: the process is launched.</summary>
     public Condition Readiness { get; init; } = Condition.Launched;
 

@@ -87,6 +87,8 @@ internal sealed class InstanceFailurePoints : IRequestTarget
             throw new InvalidOperationException($"{Name} has no failure points of this kind. They need a .NET application in an "
                 + "ApplicationSpec or ApplicationFixture that references Armadillo.FailurePoints, or has ObserveActivities in its spec.");
         }
+
+        _parts.Host.Use.OnFailurePointSet?.Invoke();
     }
 
     /// <summary>Not as an operation of the instance: a start that waits for readiness is one, and would hold it up.</summary>
@@ -107,6 +109,12 @@ internal sealed class InstanceFailurePoints : IRequestTarget
         var links = FindLinksOfTests();
         if (links is null or [{ IsObserved: false }, ..])
         {
+            if (_parts.Instance.Endpoint?.Scheme == Uri.UriSchemeHttps)
+            {
+                throw new InvalidOperationException(
+                    $"No failure point can select the requests to {Name}, because TLS encrypts them. Use a fixture without TLS.");
+            }
+
             throw new InvalidOperationException(
                 $"The requests to {Name} are not observed, so no failure point can select them. Put [ObserveConnections] on the class of "
                 + "the fixture, on the test class or on the assembly.");

@@ -20,6 +20,11 @@ internal sealed class TestUse(string topology)
     /// <summary>What the test with exclusive access has created with the methods of a kit, as its leftover checks name it.</summary>
     public ConcurrentQueue<(string Kind, string Item)> CreatedItems { get; } = [];
 
+    public Visitors Visitors { get; } = new();
+
+    /// <summary>Called by the code that sets a failure point; null for a topology without a fixture.</summary>
+    public Action? OnFailurePointSet { get; set; }
+
     /// <summary>Refuses an operation that would disturb tests that use the topology in parallel.</summary>
     /// <exception cref="InvalidOperationException">Tests use it in parallel.</exception>
     public void ThrowIfShared(string operation, string alternative = "")

@@ -121,7 +121,7 @@ internal sealed class StopSequence(TopologyParts parts)
         tasks[instance.Name] = Task.CompletedTask;
         var spec = Spec;
         var dependents = parts.Instances
-            .Where(other => DependencyGraph.GetDependencies(spec, other.Plan.Spec).Contains(instance.Name))
+            .Where(other => DependencyGraph.StopsBefore(spec, other.Plan.Spec, instance.Plan.Spec))
             .Select(other => StopAfterDependentsAsync(other, tasks, cancellationToken))
             .ToList();
         return tasks[instance.Name] = StopAfterAsync();

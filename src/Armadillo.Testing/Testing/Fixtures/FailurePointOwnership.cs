@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Ownership;
 
 namespace Armadillo.Testing.Kits;
@@ -17,6 +18,7 @@ public static class FailurePointOwnership
     {
         ArgumentNullException.ThrowIfNull(topology);
         ArgumentNullException.ThrowIfNull(point);
+        topology.Parts.Use.OnFailurePointSet?.Invoke();
         if (!IsOutsideOfTests(topology, out var setUp) || setUp is { Phase: not SetUpPhase.SettingUp })
         {
             return false;
@@ -55,6 +57,22 @@ public static class FailurePointOwnership
 
     /// <summary>Lets the points at the requests to a fixture's servers follow the same rules.</summary>
     internal static void ApplyToRequestPoints(Topology topology) => topology.Parts.Host.RequestPoints.Owners = new Owners(topology);
+
+    /// <summary>Warns, once for a topology, if neither an adapter nor a requested reset clears the point that the caller sets.</summary>
+    internal static void WarnIfNothingClears(Topology topology)
+    {
+        if (ResourceOwner.Current is { IsFixture: true } || AssemblyRun.Current is not null || topology.Events.CurrentTest is not null)
+        {
+            return;
+        }
+
+        topology.Parts.Use.OnFailurePointSet = null;
+        if (AssemblyAttributeCheck.DescribeLastingFailurePoint() is { } warning)
+        {
+            topology.Events.Append(new Note(warning) { IsWarning = true });
+            ConsoleLine.WriteAlways($"[{topology.Name}] warning: {warning}");
+        }
+    }
 
     /// <param name="topology">The topology.</param>
     /// <param name="setUp">The set-up that is calling; null for code that serves all tests of the fixture.</param>

@@ -117,6 +117,7 @@ internal sealed class FixtureAccess
             await scope.OpenAsync(_definition.Fixture, testBed).ConfigureAwait(false);
         }
 
+        scope?.SetUp.Visit(testBed.Topology);
         NoteAddressGiven(testBed, isInSetUp: scope is not null);
         scope?.NoteAddressGiven();
     }
@@ -262,6 +263,7 @@ internal sealed class FixtureAccess
         var wouldTakeServers = scope is not null && !IsPrivateTo(scope) && scope.SetUp.Servers.Find(testBed) is not { IsOpen: true };
         if (wouldTakeServers && Assumptions.FindInitialization() is not null)
         {
+            scope!.SetUp.Visit(testBed.Topology);
             scope = null;
         }
 

@@ -30,7 +30,8 @@ internal sealed class FixtureOnceCall(FixtureAccess access, FixtureResets resets
         var lease = access.AcquireLease(testBed);
         if (testBed.SharesData || !SetUpData.Of(testBed).IsReset(testBed))
         {
-            // No reset removes the data, but the calling test must not take it for its leftovers.
+            // No reset removes the data, but no test must take it for its leftovers.
+            scope?.SetUp.Visit(testBed.Topology);
             var leftovers = lease?.Steps.OfType<Leftovers>().Single();
             return await RunForAllAsync(testBed, work => leftovers?.KeepItemsOfAsync(work.InvokeAsync) ?? work.InvokeAsync())
                 .ConfigureAwait(false);

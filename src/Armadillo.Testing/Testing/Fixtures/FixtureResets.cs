@@ -224,8 +224,15 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
         }
 
         access.Declarations.TryAddCaller();
+        var setUp = access.FindCallingScope()?.SetUp;
         await access.Host.StartAsync(needsOwnServers: true).WaitAsync(cancellationToken).ConfigureAwait(false);
         var testBed = access.GetTestBed();
+        if (setUp is not null)
+        {
+            // A capture or a reset needs exclusive access, and would wait for its own caller.
+            await setUp.Servers.LeftoverTurns.LeaveAsync(testBed).ConfigureAwait(false);
+        }
+
         return (testBed, LazyInitializer.EnsureInitialized(ref _resets, () => new RequestedResets(testBed, Name)));
     }
 }

@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Ownership;
 
 namespace Armadillo.Testing.Kits;
@@ -15,9 +17,50 @@ public static class ItemOwnership
     {
         ArgumentNullException.ThrowIfNull(topology);
         var isSetUp = ResourceOwner.Current is { Test: null } || OnceWork.Calling.Any();
-        if (!isSetUp && !topology.Parts.Use.IsShared && topology.Events.CurrentTest is not null)
+        if (!TryAddCallerAsVisitor(topology) && !isSetUp && !topology.Parts.Use.IsShared && topology.Events.CurrentTest is not null)
         {
             topology.Parts.Use.CreatedItems.Enqueue((kind, item));
         }
+    }
+
+    /// <summary>
+    /// Notes that a client of the kit is about to send a request that may create an item. If the caller is a set-up, or a test that has
+    /// only a stored client, the test with exclusive access is not blamed for the item.
+    /// </summary>
+    /// <param name="topology">The topology.</param>
+    public static void NoteWriteOfCaller(this Topology topology)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        TryAddCallerAsVisitor(topology);
+    }
+
+    private static bool TryAddCallerAsVisitor(Topology topology)
+    {
+        if (LibraryWork.IsCurrent || ResourceOwner.Current is { IsFixture: true })
+        {
+            return false;
+        }
+
+        if (TestScope.Running is { } test)
+        {
+            return TryAddVisitor(topology, test.Leases, test.Identity.DisplayName);
+        }
+
+        var scope = HookBoundary.Get("find the class set-up that is calling", static () => SetUpScope.Current, fallback: null);
+        scope?.SetUp.Visit(topology);
+        return scope is { SetUp.IsRunningCode: true };
+    }
+
+    private static bool TryAddVisitor(Topology topology, TestLeases leases, string test)
+    {
+        if (!LacksLease())
+        {
+            return false;
+        }
+
+        topology.Parts.Use.Visitors.Add(leases, test, LacksLease);
+        return true;
+
+        bool LacksLease() => !leases.HasEnded && !leases.Current.Contains(topology);
     }
 }

@@ -114,6 +114,10 @@ internal static class TestBedFactory
                 {
                     FailurePointOwnership.ApplyToRequestPoints(topology);
                     topology.Parts.Requests.NoteSender = () => assemblyRun?.StartedFixtures.NoteRequest(topology);
+                    if (assemblyRun is null)
+                    {
+                        topology.Parts.Use.OnFailurePointSet = () => FailurePointOwnership.WarnIfNothingClears(topology);
+                    }
                 },
             };
             ApplyAssumptions(testBed, assemblyRun);

@@ -67,6 +67,13 @@ public static class KitServerExtensions
         return instance.Parts.Host.RequestPoints.All.Any(point => point.IsOn && point.Scope.Servers.Contains(instance.Parts.FailurePoints));
     }
 
+    /// <summary>Returns whether a link reads the requests that tests send to a server.</summary>
+    public static bool HasObservedLink(this Instance instance)
+    {
+        ArgumentNullException.ThrowIfNull(instance);
+        return instance.Parts.FailurePoints.FindLinksOfTests() is [{ IsObserved: true }, ..];
+    }
+
     /// <summary>Returns where the kit's clients must send a test's requests for a failure point or a recording; otherwise null.</summary>
     public static Uri? FindFailurePointLink(this Instance instance)
     {

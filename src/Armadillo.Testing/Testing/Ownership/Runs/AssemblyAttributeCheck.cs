@@ -10,8 +10,10 @@ internal static class AssemblyAttributeCheck
 {
     private const string AdapterAttribute = "ArmadilloTestFrameworkAttribute";
 
-    private const string NoEffect =
-        "has no effect, because the test framework does not tell this library about its tests. "
+    private const string NoEffect = $"has no effect, because {NoAdapter}";
+
+    private const string NoAdapter =
+        "the test framework does not tell this library about its tests. "
         + "Add the assembly attribute to the test project: [assembly: ArmadilloTestFramework] for xUnit (package Armadillo.Testing.Xunit "
         + "or .XunitV3), [assembly: ArmadilloTests] for NUnit and TUnit (package Armadillo.Testing.NUnit or .TUnit). "
         + "For MSTest, use [TopologyTests] instead of [TestClass] (package Armadillo.Testing.MSTest).";
@@ -32,8 +34,7 @@ internal static class AssemblyAttributeCheck
     /// <exception cref="InvalidOperationException">No assembly has an adapter; the message contains the missing line.</exception>
     public static void ThrowIfWithoutAdapter(List<Assembly> assemblies, string declaration)
     {
-        var attributes = assemblies.SelectMany(assembly => assembly.GetCustomAttributesData()).Select(data => data.AttributeType.Name);
-        if (!assemblies.Exists(HasLateRun) && !attributes.Any(name => name is AdapterAttribute or "ArmadilloTestsAttribute"))
+        if (!assemblies.Exists(HasAdapter))
         {
             throw new InvalidOperationException($"{declaration} {NoEffect}");
         }
@@ -77,6 +78,14 @@ internal static class AssemblyAttributeCheck
     /// </summary>
     public static string? DescribeIneffectiveOption(TestOptions options) =>
         options is { KeepWarm.Ticks: > 0, IsCi: false } ? $"Tests:{nameof(TestOptions.KeepWarm)} {NoEffect}" : null;
+
+    /// <summary>Says that a failure point outlasts its test; null when an adapter clears it.</summary>
+    public static string? DescribeLastingFailurePoint() => FindTestAssemblies().Any(HasAdapter)
+        ? null
+        : $"a failure point reaches the next test unless you dispose it, because {NoAdapter}";
+
+    private static bool HasAdapter(Assembly assembly) => HasLateRun(assembly)
+        || assembly.GetCustomAttributesData().Any(data => data.AttributeType.Name is AdapterAttribute or "ArmadilloTestsAttribute");
 
     private static string? FindRequirement(Assembly testAssembly)
     {

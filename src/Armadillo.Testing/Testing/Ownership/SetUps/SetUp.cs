@@ -74,6 +74,17 @@ internal sealed class SetUp
 
     public void NoteUse(TestBed testBed) => _used.TryAdd(testBed, testBed.Topology);
 
+    /// <summary>Keeps the leftover check away from what appears on a topology until the running set-up or teardown ends.</summary>
+    public void Visit(Topology topology)
+    {
+        var phase = Phase;
+        if (phase is SetUpPhase.SettingUp or SetUpPhase.TearingDown)
+        {
+            var code = phase == SetUpPhase.SettingUp ? "set-up" : "teardown";
+            topology.Parts.Use.Visitors.Add(this, $"the {code} of {Name}", () => Phase == phase);
+        }
+    }
+
     /// <summary>Notes that the code has called <c>StartAsync</c> of a fixture.</summary>
     public void NoteStart(TestBed testBed) => _started[testBed] = true;
 

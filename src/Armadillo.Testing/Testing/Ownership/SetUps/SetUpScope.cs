@@ -5,6 +5,7 @@ using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime.SetUps;
+using Armadillo.Testing.TestLifetime.Steps;
 
 namespace Armadillo.Testing.Adapters;
 
@@ -120,6 +121,7 @@ public sealed class SetUpScope
                 }
 
                 await TakeAsync(known, isBeforeCode: true).ConfigureAwait(false);
+                await AvoidLeftoverChecksAsync([.. known, .. _used.Keys]).ConfigureAwait(false);
             });
         }
     }
@@ -306,6 +308,19 @@ public sealed class SetUpScope
     private static SetUpAccess Shorter(SetUpAccess first, SetUpAccess second) => first > second ? first : second;
 
     private static void Block(Func<Task> workAsync) => RunOutsideAsync(workAsync).GetAwaiter().GetResult();
+
+    /// <summary>Waits only before the code begins, because running code may hold a lock of the user that a test needs.</summary>
+    private async Task AvoidLeftoverChecksAsync(List<ITopologyFixture> fixtures)
+    {
+        var testBeds = fixtures.Where(fixture => fixture.IsRunning).Select(fixture => fixture.TestBed).OfType<TestBed>().Distinct()
+            .Where(testBed => !testBed.IsDisposed && Leftovers.AreChecked(testBed)).OrderBy(testBed => testBed.Order).ToList();
+        foreach (var testBed in testBeds.FindAll(testBed => Access != SetUpAccess.None && !SetUpData.Of(testBed).IsReset(testBed)))
+        {
+            await SetUp.Servers.LeftoverTurns.EnterAsync(testBed).ConfigureAwait(false);
+        }
+
+        testBeds.ForEach(testBed => SetUp.Visit(testBed.Topology));
+    }
 
     /// <summary>A class whose set-up has failed runs no test whose output could name the cause.</summary>
     private void WarnIfSetUpLackedData()

@@ -14,6 +14,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     private readonly SemaphoreSlim _turn = new(1);
     private readonly ConcurrentDictionary<TestBed, SetUpLease> _leases = [];
     private readonly SetUpHolds _holds = new(queue);
+    private LeftoverTurns? _leftoverTurns;
     private volatile SetUpAccess _access;
 
     public SetUpAccess Access
@@ -32,6 +33,8 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     public IEnumerable<SetUpLease> Leases => _leases.Values;
 
     public SetUpHolds Holds => _holds;
+
+    public LeftoverTurns LeftoverTurns => LazyInitializer.EnsureInitialized(ref _leftoverTurns, () => new LeftoverTurns(_holds, queue));
 
     public bool HasLeases => !_leases.IsEmpty;
 
@@ -326,6 +329,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
 
     private async Task CloseAsync(bool keepsServers)
     {
+        await LeftoverTurns.LeaveAllAsync().ConfigureAwait(false);
         await SaveAllAsync().ConfigureAwait(false);
         foreach (var lease in _leases.Values)
         {

@@ -56,6 +56,9 @@ public sealed class TestScope
     /// <inheritdoc cref="AssemblyRun.ReasonToIgnoreFailures"/>
     public string? ReasonToIgnoreFailures => _assemblyRun.ReasonToIgnoreFailures;
 
+    /// <summary>The test that the calling code belongs to, in any run; null outside of tests.</summary>
+    internal static TestScope? Running => Find(_current.Value?._assemblyRun);
+
     internal TestLeases Leases { get; }
 
     internal TestOnceCalls OnceCalls { get; }
@@ -96,7 +99,7 @@ public sealed class TestScope
     /// <summary>Notes that the method of the calling test is about to run. A runner that retries runs it again in one scope.</summary>
     public static void CountAttempt()
     {
-        if (Find(_current.Value?._assemblyRun) is { } scope)
+        if (Running is { } scope)
         {
             Interlocked.Increment(ref scope._attemptCount);
         }

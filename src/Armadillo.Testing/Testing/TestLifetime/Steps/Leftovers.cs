@@ -1,3 +1,4 @@
+using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
@@ -6,14 +7,19 @@ namespace Armadillo.Testing.TestLifetime.Steps;
 internal sealed class Leftovers(TopologyLease lease) : RestoringStep
 {
     private IReadOnlyList<(ILeftoverCheck Check, IReadOnlyCollection<string> Items)> _itemsBefore = [];
+    private Func<List<string>> _listVisitors = static () => [];
+
+    /// <summary>Returns whether tests with exclusive access are checked. On servers that others run, new items may be theirs.</summary>
+    public static bool AreChecked(TestBed testBed) =>
+        testBed is { SharesData: false, Options.Leftovers: not LeftoverMode.Ignore }
+        && testBed.Topology.Instances.All(instance => instance.Plan.Spec.External is null)
+        && testBed.Services.GetServices<ILeftoverCheck>().Any();
 
     public override async Task BeginAsync()
     {
-        // On servers that somebody else runs, new items may belong to others.
-        var hasExternalInstances = lease.Topology.Instances.Any(instance => instance.Plan.Spec.External is not null);
-        var mustLeaveNothing = lease is { IsShared: false, SharesData: false };
-        if (mustLeaveNothing && !hasExternalInstances && lease.TestBed.Options.Leftovers != LeftoverMode.Ignore)
+        if (!lease.IsShared && AreChecked(lease.TestBed))
         {
+            _listVisitors = lease.Topology.Parts.Use.Visitors.Watch();
             _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken)
                 .ConfigureAwait(false);
         }
@@ -41,7 +47,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
 
         await lease.CleanUpAsync(end, "the search for leftovers", async cancellationToken =>
         {
-            if (await FindAsync(cancellationToken).ConfigureAwait(false) is [_, ..] leftovers)
+            if (await FindOwnAsync(cancellationToken).ConfigureAwait(false) is [_, ..] leftovers)
             {
                 await ReportAsync(leftovers, end, cancellationToken).ConfigureAwait(false);
             }
@@ -53,6 +59,25 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
     private bool BelongsToTest(Leftover leftover) => lease.Topology.Parts.Use.CreatedItems
         .Where(created => created.Kind == leftover.Check.Kind)
         .Any(created => leftover.Item == created.Item || leftover.Item.EndsWith($": {created.Item}", StringComparison.Ordinal));
+
+    /// <summary>Returns the new items that only the test can have created.</summary>
+    private async Task<List<Leftover>> FindOwnAsync(CancellationToken cancellationToken)
+    {
+        var items = await FindAsync(cancellationToken).ConfigureAwait(false);
+        var visitors = _listVisitors();
+        if (!lease.HasTest || visitors.Count == 0)
+        {
+            return items;
+        }
+
+        var own = items.FindAll(BelongsToTest);
+        if (own.Count < items.Count)
+        {
+            lease.Report($"kept {string.Join(", ", items.Except(own))}, which {string.Join(" or ", visitors)} may have created meanwhile");
+        }
+
+        return own;
+    }
 
     private async Task<List<Leftover>> FindAsync(CancellationToken cancellationToken)
     {
@@ -67,7 +92,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
     /// <summary>Code that asks for a reset has forgotten nothing, so there is nothing to report.</summary>
     private async Task RemoveOnRequestAsync(CancellationToken cancellationToken)
     {
-        var leftovers = await FindAsync(cancellationToken).ConfigureAwait(false);
+        var leftovers = await FindOwnAsync(cancellationToken).ConfigureAwait(false);
         if (await RemoveAsync(leftovers, cancellationToken).ConfigureAwait(false) is [_, ..] notRemoved)
         {
             throw new InvalidOperationException($"these items could not be removed: {string.Join("; ", notRemoved)}");

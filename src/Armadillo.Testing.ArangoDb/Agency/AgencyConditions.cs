@@ -1,4 +1,3 @@
-using Armadillo.Testing.ArangoDb.Authentication;
 using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Agency;
@@ -7,22 +6,20 @@ namespace Armadillo.Testing.ArangoDb.Agency;
 internal static class AgencyConditions
 {
     /// <summary>Exactly one agent leads, every agent knows all the others, and all name the same leader. The answer of a single agent is not enough.</summary>
-    public static Condition OneLeader(TopologySecrets secrets, int size) => Condition.When(
+    public static Condition OneLeader(ServerProbes probes, int size) => probes.When(
         $"one of {size} agents leads and all name it",
-        async (context, cancellationToken) =>
+        async (context, http, cancellationToken) =>
         {
-            var http = new ArangoHttp(context.Http, secrets.GetToken(context));
             var agents = context.Instances.Where(instance => instance.Role == ArangoRole.Agent.ToRoleName()).ToList();
             var results = await Task.WhenAll(agents.Select(agent => GetConfigAsync(http, agent, cancellationToken))).ConfigureAwait(false);
             return Evaluate(results, size);
         });
 
     /// <summary>The agent claims to lead.</summary>
-    public static Condition IsLeader(TopologySecrets secrets) => Condition.When(
+    public static Condition IsLeader(ServerProbes probes) => probes.When(
         "it leads the agency",
-        async (context, cancellationToken) =>
+        async (context, http, cancellationToken) =>
         {
-            var http = new ArangoHttp(context.Http, secrets.GetToken(context));
             var (_, config, problem) = await GetConfigAsync(http, context.Target, cancellationToken).ConfigureAwait(false);
             return config is null ? (false, problem) : (config.IsLeading && config.LeaderId == config.Id, $"in term {config.Term}");
         });

@@ -1,3 +1,5 @@
+using Armadillo.Testing.ArangoDb.Http;
+
 namespace Armadillo.Testing.ArangoDb.Databases;
 
 /// <summary>
@@ -8,14 +10,16 @@ internal static class CoordinatorCatchUp
 {
     /// <param name="login">The database and its user.</param>
     /// <param name="coordinators">The coordinators, beginning with the one that has made the changes.</param>
+    /// <param name="clients">Creates the clients.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
     /// <returns>What a coordinator lacks; null when all are up to date.</returns>
-    public static async Task<string?> FindLagAsync(DatabaseLogin login, IEnumerable<Uri> coordinators, CancellationToken cancellationToken)
+    public static async Task<string?> FindLagAsync(
+        DatabaseLogin login, IEnumerable<IInstanceInfo> coordinators, ArangoHttpClientFactory clients, CancellationToken cancellationToken)
     {
         HashSet<string>? expected = null;
         foreach (var coordinator in coordinators)
         {
-            var database = new TestDatabase(login, [coordinator]);
+            var database = new TestDatabase(login, coordinator, clients);
             try
             {
                 var collections = await database.Requests.ListCollectionsAsync(cancellationToken).ConfigureAwait(false);

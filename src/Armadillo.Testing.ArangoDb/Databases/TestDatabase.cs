@@ -18,10 +18,23 @@ public sealed class TestDatabase : IRecordableResource
     private readonly DatabaseLogin _login;
     private readonly Lazy<HttpClient> _client;
 
-    internal TestDatabase(DatabaseLogin login, IReadOnlyList<Uri> endpoints)
+    /// <summary>Creates a database for tests.</summary>
+    internal TestDatabase(DatabaseLogin login, Topology topology, IReadOnlyList<Instance> servers, ArangoHttpClientFactory clients)
+        : this(
+            login,
+            [.. servers.Select(server => server.ClientEndpoint!)],
+            () => clients.ThroughLinkOf(servers[0]).CreateClient(topology, servers)) => Servers = servers;
+
+    /// <summary>Creates a database for the library's own work, which goes past the server's link.</summary>
+    internal TestDatabase(DatabaseLogin login, IInstanceInfo server, ArangoHttpClientFactory clients)
+        : this(login, [server.Endpoint!], () => clients.CreateClient([server]))
+    {
+    }
+
+    internal TestDatabase(DatabaseLogin login, IReadOnlyList<Uri> endpoints, Func<HttpClient> createClient)
     {
         _login = login;
-        _client = new Lazy<HttpClient>(CreateClient);
+        _client = new Lazy<HttpClient>(() => LogIn(createClient()));
         Endpoints = endpoints;
         Requests = new DatabaseRequests(ToString(), SendAsync);
     }
@@ -68,7 +81,7 @@ public sealed class TestDatabase : IRecordableResource
     string IRecordableResource.RecordedDatabase => Name;
 
     /// <summary>The servers behind the endpoints; none for a database that only the library uses.</summary>
-    internal IReadOnlyList<Instance> Servers { get; init; } = [];
+    internal IReadOnlyList<Instance> Servers { get; } = [];
 
     /// <summary>The token that the client sends instead of the user's password; null for none.</summary>
     internal string? Token { get; init; }
@@ -190,9 +203,8 @@ public sealed class TestDatabase : IRecordableResource
         static JsonArray GetItems(JsonNode? list) => list as JsonArray ?? [];
     }
 
-    private HttpClient CreateClient()
+    private HttpClient LogIn(HttpClient client)
     {
-        var client = LoopbackHttp.CreateClient(new FailurePointHandler(Servers, new ContentLengthHandler(LoopbackHttp.CreateHandler())));
         client.Timeout = TimeSpan.FromSeconds(100);
         client.BaseAddress = new Uri(Endpoints[0], $"/_db/{Uri.EscapeDataString(Name)}/");
         client.DefaultRequestHeaders.Authorization = Token is null

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Databases;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.ArangoDb.Deployments;
@@ -7,8 +8,10 @@ namespace Armadillo.Testing.ArangoDb.Deployments;
 /// <summary>The database that a topology creates on a running deployment for its migrations, and drops when it ends.</summary>
 /// <param name="login">The database.</param>
 /// <param name="endpoint">The single server or a coordinator.</param>
+/// <param name="clients">Creates the clients.</param>
 /// <param name="getToken">Returns a token that is valid now; null without authentication.</param>
-internal sealed class DatabaseLease(DatabaseLogin login, Uri endpoint, Func<string?> getToken) : IServerLease
+internal sealed class DatabaseLease(DatabaseLogin login, Uri endpoint, ArangoHttpClientFactory clients, Func<string?> getToken)
+    : IServerLease
 {
     private const int Conflict = 409;
     private const int NotFound = 404;
@@ -65,7 +68,10 @@ internal sealed class DatabaseLease(DatabaseLogin login, Uri endpoint, Func<stri
 
     private async Task SendAsync(HttpMethod method, string route, JsonNode? body, CancellationToken cancellationToken)
     {
-        var system = new TestDatabase(login with { Database = DatabaseLogin.SystemDatabase }, [endpoint]) { Token = getToken() };
+        var system = new TestDatabase(login with { Database = DatabaseLogin.SystemDatabase }, [endpoint], () => clients.CreateClient([]))
+        {
+            Token = getToken(),
+        };
         try
         {
             await system.Requests.SendOrThrowAsync(method, route, body, cancellationToken).ConfigureAwait(false);

@@ -8,13 +8,19 @@ internal static class AgencyDumpFiles
     private static readonly string[] Routes = ["config", "state"];
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
+    /// <param name="clients">Creates the client.</param>
     /// <param name="instances">Instances; only the agents among them are used. A crash of the topology does not end the requests.</param>
     /// <param name="token">The superuser token; null without authentication.</param>
     /// <param name="directory">Directory for the files; created when it does not exist.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    public static async Task WriteAsync(IEnumerable<IInstanceInfo> instances, string? token, string directory, CancellationToken cancellationToken)
+    public static async Task WriteAsync(
+        ArangoHttpClientFactory clients,
+        IReadOnlyList<IInstanceInfo> instances,
+        string? token,
+        string directory,
+        CancellationToken cancellationToken)
     {
-        using var client = LoopbackHttp.CreateClient();
+        using var client = clients.CreateClient(instances);
         using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeoutSource.CancelAfter(Timeout);
         var http = new ArangoHttp(client, token);
@@ -27,7 +33,8 @@ internal static class AgencyDumpFiles
     }
 
     /// <summary>Starts writing the files, and returns a line for the crash report. The servers that remain may soon be gone too.</summary>
-    public static IEnumerable<string> StartWritingAfterCrash(Topology topology, IEnumerable<ArangoServer> servers, string? token)
+    public static IEnumerable<string> StartWritingAfterCrash(
+        ArangoHttpClientFactory clients, Topology topology, IEnumerable<ArangoServer> servers, string? token)
     {
         var runningInstances = servers.Where(server => server.State == InstanceState.Running).Select(server => server.Instance).ToList();
         if (!GetAgents(runningInstances).Any())
@@ -36,7 +43,7 @@ internal static class AgencyDumpFiles
         }
 
         var directory = Path.Combine(topology.Workspace.Directory, "agency-at-crash");
-        _ = WriteAsync(runningInstances, token, directory, CancellationToken.None).ContinueWith(
+        _ = WriteAsync(clients, runningInstances, token, directory, CancellationToken.None).ContinueWith(
             task => topology.Events.Append(new Note($"the agency could not be dumped: {task.Exception?.InnerException!.Message ?? "an agent did not answer in time"}")),
             CancellationToken.None,
             TaskContinuationOptions.NotOnRanToCompletion,

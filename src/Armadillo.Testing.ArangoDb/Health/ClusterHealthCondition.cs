@@ -1,4 +1,3 @@
-using Armadillo.Testing.ArangoDb.Authentication;
 using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Health;
@@ -7,11 +6,10 @@ namespace Armadillo.Testing.ArangoDb.Health;
 internal static class ClusterHealthCondition
 {
     /// <summary>Every database server and coordinator of the topology is listed, GOOD and SERVING. A server that is missing from the list does not count as good.</summary>
-    public static Condition AllGood(TopologySecrets secrets) => Condition.When(
+    public static Condition AllGood(ServerProbes probes) => probes.When(
         "cluster health shows every server GOOD and SERVING",
-        async (context, cancellationToken) =>
+        async (context, http, cancellationToken) =>
         {
-            var http = new ArangoHttp(context.Http, secrets.GetToken(context));
             var problems = new List<string>();
             foreach (var coordinator in context.Instances.Where(instance => instance.Role == ArangoRole.Coordinator.ToRoleName()))
             {

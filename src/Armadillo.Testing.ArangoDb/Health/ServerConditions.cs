@@ -1,4 +1,3 @@
-using Armadillo.Testing.ArangoDb.Authentication;
 using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Health;
@@ -7,11 +6,10 @@ namespace Armadillo.Testing.ArangoDb.Health;
 internal static class ServerConditions
 {
     /// <summary>The server answers with its version and has the expected role. Both requests are answered with 503 until the startup is over.</summary>
-    public static Condition RespondsWithRole(TopologySecrets secrets, ArangoRole role) => Condition.When(
+    public static Condition RespondsWithRole(ServerProbes probes, ArangoRole role) => probes.When(
         $"/_api/version answers 200 and the role is {role.ToArangodName()}",
-        async (context, cancellationToken) =>
+        async (context, http, cancellationToken) =>
         {
-            var http = new ArangoHttp(context.Http, secrets.GetToken(context));
             var endpoint = context.Target.Endpoint!;
             var versionResponse = await http.SendAsync(endpoint, HttpMethod.Get, "/_api/version", null, cancellationToken).ConfigureAwait(false);
             if (versionResponse.Status != 200)

@@ -1,11 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Http;
 
 /// <summary>Creates HTTP clients that connect as the spec requires: with HTTP/2, or through unix sockets.</summary>
-internal static class ArangoHttpClientFactory
+internal sealed record ArangoHttpClientFactory(bool Http2, bool UnixSockets)
 {
     /// <summary>The kernel limits socket paths to 108 bytes, including a terminating zero.</summary>
     private const int MaxSocketPathLength = 107;
@@ -17,25 +18,50 @@ internal static class ArangoHttpClientFactory
             ? path
             : throw new SpecException("ArangoDB", [$"UnixSockets: the path '{path}' has more than {MaxSocketPathLength} bytes. Choose a shorter directory with the option RootDirectory."]);
 
-    public static HttpClient CreateClient(Topology topology, bool http2, bool unixSockets, IReadOnlyList<Instance> testedServers)
-    {
-        var handler = LoopbackHttp.CreateHandler();
-        if (unixSockets)
-        {
-            handler.ConnectCallback = (context, token) => ConnectAsync(topology, context.DnsEndPoint, token);
-        }
+    /// <summary>Returns the factory for a test's database, whose requests a link must be able to disturb and to read.</summary>
+    public ArangoHttpClientFactory ThroughLinkOf(Instance server) =>
+        new(Http2 && !server.HasObservedLink(), UnixSockets && server.ClientEndpoint == server.Endpoint);
 
-        return LoopbackHttp.CreateClient(
-            new FailurePointHandler(testedServers, new ContentLengthHandler(http2 ? new Http2Handler(handler) : handler)));
+    /// <summary>Creates a client for the library's own work on some servers.</summary>
+    public HttpClient CreateClient(IReadOnlyList<IInstanceInfo> servers) =>
+        LoopbackHttp.CreateClient(CreateHandler(port => servers.FirstOrDefault(server => server.Endpoint?.Port == port)));
+
+    /// <summary>Creates a client for a running topology, which hits the failure points of the tested servers.</summary>
+    public HttpClient CreateClient(Topology topology, IReadOnlyList<Instance> testedServers)
+    {
+        var handler = CreateHandler(port =>
+            topology.Instances.FirstOrDefault(server => server.Endpoint?.Port == port || server.ClientEndpoint?.Port == port));
+        return LoopbackHttp.CreateClient(new WriteNotingHandler(topology, new FailurePointHandler(testedServers, handler)));
     }
 
-    private static async ValueTask<Stream> ConnectAsync(Topology topology, DnsEndPoint endpoint, CancellationToken cancellationToken)
+    private ContentLengthHandler CreateHandler(Func<int, IInstanceInfo?> findByPort)
     {
-        var instance = topology.Instances.First(i => i.Endpoint?.Port == endpoint.Port || i.ClientEndpoint?.Port == endpoint.Port);
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        var handler = LoopbackHttp.CreateHandler();
+        if (UnixSockets)
+        {
+            handler.ConnectCallback = (context, token) => ConnectAsync(findByPort(context.DnsEndPoint.Port), context.DnsEndPoint, token);
+        }
+
+        return new ContentLengthHandler(Http2 ? new Http2Handler(handler) : handler);
+    }
+
+    /// <summary>Uses TCP for an address that belongs to no server of the topology.</summary>
+    private static ValueTask<Stream> ConnectAsync(IInstanceInfo? server, DnsEndPoint address, CancellationToken cancellationToken)
+    {
+        if (server is null)
+        {
+            return ConnectAsync(new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }, address, cancellationToken);
+        }
+
+        var file = new UnixDomainSocketEndPoint(GetSocketPath(server.Directories));
+        return ConnectAsync(new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified), file, cancellationToken);
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(Socket socket, EndPoint endpoint, CancellationToken cancellationToken)
+    {
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(GetSocketPath(instance.Directories)), cancellationToken).ConfigureAwait(false);
+            await socket.ConnectAsync(endpoint, cancellationToken).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

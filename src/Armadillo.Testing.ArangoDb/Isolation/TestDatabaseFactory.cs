@@ -30,10 +30,9 @@ internal static class TestDatabaseFactory
         await CreateEmptyAsync(topology, login, cancellationToken).ConfigureAwait(false);
 
         var reachable = topology.Servers.Where(server => server.Role is ArangoRole.Coordinator or ArangoRole.SingleServer).ToList();
-        var database = new TestDatabase(login, [.. reachable.Select(server => server.ClientEndpoint)])
+        var database = new TestDatabase(login, topology.Topology, reachable.ConvertAll(server => server.Instance), topology.Spec.Clients)
         {
             Realm = hasRealm ? user : "",
-            Servers = [.. reachable.Select(server => server.Instance)],
         };
         try
         {
@@ -106,7 +105,7 @@ internal static class TestDatabaseFactory
 
         // The user of a deployment's address may have no rights in the new database, whereas the database's own user has.
         var server = DataRequests.FindServer(topology)!;
-        var database = new TestDatabase(login, [server.Endpoint]) { Token = topology.IsDeployment ? null : topology.Token };
+        var database = new TestDatabase(login, server.Instance, spec.Clients) { Token = topology.IsDeployment ? null : topology.Token };
         var runningCount = topology.Servers.Count(other => other is { Role: ArangoRole.DbServer, State: InstanceState.Running });
         var target = new MigrationTarget(database)
         {
@@ -136,7 +135,7 @@ internal static class TestDatabaseFactory
     private static Task WaitForCoordinatorsAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
     {
         var coordinators = topology.Servers.Where(server => server is { Role: ArangoRole.Coordinator, State: InstanceState.Running })
-            .Select(server => server.Endpoint).ToList();
+            .Select(server => server.Instance).ToList();
         if (coordinators.Count < 2)
         {
             return Task.CompletedTask;
@@ -144,7 +143,7 @@ internal static class TestDatabaseFactory
 
         var condition = Condition.When($"every coordinator knows the database {login.Database}", async (_, token) =>
         {
-            var lag = await CoordinatorCatchUp.FindLagAsync(login, coordinators, token).ConfigureAwait(false);
+            var lag = await CoordinatorCatchUp.FindLagAsync(login, coordinators, topology.Spec.Clients, token).ConfigureAwait(false);
             return (lag is null, lag ?? "yes");
         });
         return topology.Topology.WaitAsync(condition, KnownTimeout, cancellationToken);

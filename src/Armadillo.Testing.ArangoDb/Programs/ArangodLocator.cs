@@ -56,6 +56,7 @@ internal static class ArangodLocator
                    - the variable {VariableName}: the path of an arangod, the address of a running deployment, docker:arangodb:3.12, or the word emulator
                    - in the file armadillo.json: the key ArangoDb:Arangod, for a fixture
                    - arangod on PATH; with ArangoDb:FallbackImage, such as arangodb:3.12, that image runs wherever it is missing
+                 The emulator needs the package Armadillo.ArangodEmulator, and an image needs Armadillo.Testing.Containers.
                  """);
     }
 

@@ -9,12 +9,12 @@ namespace Armadillo.Testing.ArangoDb.Servers;
 
 /// <summary>Connects to the servers of one running topology. A crash of any instance ends every request at once.</summary>
 internal sealed class ArangoTopologyClient(
-    Topology topology, string? token, Func<IReadOnlyList<Instance>, HttpClient> createClient, TimeProvider time) : IDisposable
+    Topology topology, string? token, ArangoHttpClientFactory clients, TimeProvider time) : IDisposable
 {
     /// <summary>For one request, so that a failure bundle is written within seconds.</summary>
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly HttpClient _client = createClient([]);
+    private readonly HttpClient _client = clients.CreateClient(topology, []);
     private readonly ConcurrentBag<HttpClient> _testClients = [];
     private readonly ConcurrentBag<HttpClient> _databaseClients = [];
     private readonly ConcurrentBag<string?> _earlierTokens = [];
@@ -43,7 +43,7 @@ internal sealed class ArangoTopologyClient(
 
     public HttpClient CreateClient(Instance instance)
     {
-        var client = createClient([instance]);
+        var client = clients.CreateClient(topology, [instance]);
         client.BaseAddress = instance.ClientEndpoint;
         client.DefaultRequestHeaders.Authorization = Authorization;
         _testClients.Add(client);
@@ -60,9 +60,8 @@ internal sealed class ArangoTopologyClient(
     /// <summary>Notes what the calling test creates, so that it is no leftover.</summary>
     public void AddItemOfTest(string kind, string database, string name) => topology.AddItemOfTest(kind, $"{database}/{name}");
 
-    public TestDatabase CreateDatabase(Instance instance, DatabaseLogin login) => new(login, [instance.ClientEndpoint!])
+    public TestDatabase CreateDatabase(Instance instance, DatabaseLogin login) => new(login, topology, [instance], clients)
     {
-        Servers = [instance],
         OnCreating = (kind, name) => AddItemOfTest(kind, login.Database, name),
         OnClientCreated = client =>
         {

@@ -2,6 +2,7 @@ using System.Globalization;
 using Armadillo.Testing.ArangoDb.Authentication;
 using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Deployments;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Programs;
 using Armadillo.Testing.ArangoDb.Specs;
 using Armadillo.Testing.ArangoDb.Templates;
@@ -86,12 +87,12 @@ public abstract record ArangoSpec : ITopologySpec
     /// <summary>PEM file with key and certificate; the servers then use TLS. Default: plain TCP.</summary>
     public string? TlsKeyFile { get; init; }
 
-    /// <summary>Whether this library and <see cref="ArangoServer.HttpClient"/> use HTTP/2. Default: no, HTTP/1.1.</summary>
+    /// <summary>Whether this library and its clients, such as <see cref="TestDatabase"/>, use HTTP/2. Default: no, HTTP/1.1.</summary>
     public bool Http2 { get; init; }
 
     /// <summary>
     /// Whether each server also listens on a unix socket, the file <c>arangod.sock</c> in its directory, and this library and
-    /// <see cref="ArangoServer.HttpClient"/> connect there. Default: no.
+    /// its clients, such as <see cref="TestDatabase"/>, connect there. Default: no.
     /// </summary>
     public bool UnixSockets { get; init; }
 
@@ -210,9 +211,7 @@ public abstract record ArangoSpec : ITopologySpec
         }
 
         var deployment = RunningDeployment.Discover(resolvedSpec.Arangod, EntryPointRole, Authentication, JwtSecretFile);
-
-        // Its servers are only reachable at their addresses.
-        resolvedSpec = resolvedSpec with { DeploymentToken = deployment.Token, RenewToken = deployment.RenewToken, UnixSockets = false };
+        resolvedSpec = resolvedSpec with { DeploymentToken = deployment.Token, RenewToken = deployment.RenewToken };
         return resolvedSpec.AddSeeds(DeploymentTopology.Build(deployment, resolvedSpec)) with { Source = resolvedSpec };
     }
 
@@ -290,6 +289,11 @@ public abstract record ArangoSpec : ITopologySpec
 
     internal IReadOnlyList<string> GetStartupFailurePoints(ArangoRole role) =>
         Options.With(GetRoleOptions(role))[ArangodQuestions.FailurePointOption];
+
+    /// <summary>Containers and existing deployments can only be reached at their addresses.</summary>
+    internal ArangoHttpClientFactory Clients => new(Http2, UnixSockets && Arangod is { Address: null, Image: null });
+
+    internal ServerProbes CreateProbes() => new(Clients, CreateSecrets().GetToken);
 
     internal TopologySecrets CreateSecrets() => new(Authentication, JwtSecretFile, RotatableJwtSecret)
     {

@@ -25,13 +25,14 @@ internal static class ArangoTopologyBuilder
             Name = spec.Name ?? name,
             ServerDescription = arangod.Description,
             Instances = instances,
-            Gates = agentCount == 0 ? [] : [BuildAgencyGate(secrets, agentCount)],
-            Readiness = counts.Any(c => c.Role == ArangoRole.Coordinator) ? ClusterHealthCondition.AllGood(secrets) : null,
+            Gates = agentCount == 0 ? [] : [BuildAgencyGate(spec, agentCount)],
+            Readiness = counts.Any(c => c.Role == ArangoRole.Coordinator) ? ClusterHealthCondition.AllGood(spec.CreateProbes()) : null,
             StartTimeout = spec.StartTimeout,
             Prepare = secrets.PrepareAsync,
             AllowLinkFaults = allowLinkFaults,
             ListenAddress = spec.ListenAddress,
-            CollectDiagnostics = agentCount == 0 ? null : (directory, runningInstances, token) => AgencyDumpFiles.WriteAsync(runningInstances, secrets.GetToken(directory), Path.Combine(directory, "agency-at-stop"), token),
+            CollectDiagnostics = agentCount == 0 ? null : (directory, runningInstances, token) => AgencyDumpFiles.WriteAsync(
+                spec.Clients, runningInstances, secrets.GetToken(directory), Path.Combine(directory, "agency-at-stop"), token),
         });
     }
 
@@ -75,10 +76,11 @@ internal static class ArangoTopologyBuilder
                 ArangoRole.Coordinator or ArangoRole.DbServer => [Dependency.OnGate(AgencyGate)],
                 _ => [],
             },
+            StopsAfterRole = role == ArangoRole.DbServer ? ArangoRole.Coordinator.ToRoleName() : null,
             Readiness = arangod.Image is null || role == ArangoRole.SingleServer
-                ? ServerConditions.RespondsWithRole(secrets, role)
-                : ServerConditions.RespondsWithRole(secrets, role).Then(ServerIdCopy.Made),
-            Leader = role == ArangoRole.Agent ? AgencyConditions.IsLeader(secrets) : null,
+                ? ServerConditions.RespondsWithRole(spec.CreateProbes(), role)
+                : ServerConditions.RespondsWithRole(spec.CreateProbes(), role).Then(ServerIdCopy.Made),
+            Leader = role == ArangoRole.Agent ? AgencyConditions.IsLeader(spec.CreateProbes()) : null,
             IsLeaderManagedByKit = true,
             Prepare = spec.Template is { } template
                 ? (context, token) => DataTemplate.CopyAsync(Path.Combine(template, spec.GetTemplateName(context.Self.Name)), context.Self.Directories.Data, token)
@@ -108,10 +110,10 @@ internal static class ArangoTopologyBuilder
 
     private static string GetScheme(ArangoSpec spec) => spec.TlsKeyFile is null ? "http" : "https";
 
-    private static GateSpec BuildAgencyGate(TopologySecrets secrets, int agentCount) => new()
+    private static GateSpec BuildAgencyGate(ArangoSpec spec, int agentCount) => new()
     {
         Name = AgencyGate,
         DependsOn = [Dependency.OnRole(ArangoRole.Agent.ToRoleName())],
-        Condition = AgencyConditions.OneLeader(secrets, agentCount),
+        Condition = AgencyConditions.OneLeader(spec.CreateProbes(), agentCount),
     };
 }

@@ -43,7 +43,7 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
                 await CreateDatabaseAndUserAsync(server, token, cancellationToken).ConfigureAwait(false);
             }
 
-            var database = new TestDatabase(_login, [server.Endpoint!]) { Token = token };
+            var database = new TestDatabase(_login, server, spec.Clients) { Token = token };
             var target = new MigrationTarget(database)
             {
                 IsCluster = isCluster,
@@ -78,7 +78,7 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
     /// <summary>Uses HTTP, because startup options would show a password in the command line and ignore a template's users.</summary>
     private async Task CreateDatabaseAndUserAsync(IInstanceInfo server, string? token, CancellationToken cancellationToken)
     {
-        var system = new TestDatabase(_login with { Database = DatabaseLogin.SystemDatabase }, [server.Endpoint!]) { Token = token };
+        var system = new TestDatabase(_login with { Database = DatabaseLogin.SystemDatabase }, server, spec.Clients) { Token = token };
         try
         {
             if (spec.NewRootPassword is { } rootPassword)
@@ -145,9 +145,10 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
             return;
         }
 
-        var endpoints = coordinators.ConvertAll(coordinator => coordinator.Endpoint!);
         await RetryPipelines.CreateRetryUntil<string?>(static lag => lag is null, TimeProvider.System)
-            .ExecuteAsync(token => new ValueTask<string?>(CoordinatorCatchUp.FindLagAsync(_login, endpoints, token)), cancellationToken)
+            .ExecuteAsync(
+                token => new ValueTask<string?>(CoordinatorCatchUp.FindLagAsync(_login, coordinators, spec.Clients, token)),
+                cancellationToken)
             .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
     }

@@ -28,10 +28,11 @@ internal static class DeploymentTopology
         {
             Access = context => ArangoTopologyBuilder.DescribeAccess(spec, server.Role, secrets, context.Directory, server.Endpoint),
             AcquireLease = spec.Migrations.Count > 0 && server.Role == spec.EntryPointRole && number == 1
-                ? (_, token) => new DatabaseLease(spec.Login, server.Endpoint, GetCurrentToken(spec)).AcquireAsync(spec.User, token)
+                ? (_, token) => new DatabaseLease(spec.Login, server.Endpoint, spec.Clients, GetCurrentToken(spec))
+                    .AcquireAsync(spec.User, token)
                 : null,
             CreateProtocol = static () => new Wire.ArangoProtocol(),
-            Readiness = ServerConditions.RespondsWithRole(secrets, server.Role),
+            Readiness = ServerConditions.RespondsWithRole(spec.CreateProbes(), server.Role),
 
             // ArangoServer.Id reads this file, which servers started by this library write themselves.
             Prepare = (context, token) => server.Id.Length == 0

@@ -13,6 +13,7 @@ internal static class StartWarnings
     public static SeedStep? CreateStep(ArangoSpec spec)
     {
         List<string> warnings = [.. ImageVariables.FindWarnings(spec), .. FindFailurePointWarnings(spec)];
+        warnings.AddRange(IneffectiveSettings.FindWarnings(spec));
         if (spec.Template is { } template && !DataTemplate.HasServers(template))
         {
             warnings.Add(
@@ -21,7 +22,7 @@ internal static class StartWarnings
         }
 
         var mayHaveInitScripts = spec.Arangod!.Image is not null && spec.EntryPointRole != ArangoRole.Agent;
-        if (warnings.Count == 0 && !mayHaveInitScripts)
+        if (warnings.Count == 0 && !mayHaveInitScripts && spec is { Http2: false, UnixSockets: false })
         {
             return null;
         }
@@ -30,7 +31,7 @@ internal static class StartWarnings
         {
             var server = instances.First(instance => instance.Role == spec.EntryPointRole.ToRoleName());
             var ofImage = mayHaveInitScripts ? await FindInitScriptWarningsAsync(server, token).ConfigureAwait(false) : [];
-            foreach (var warning in warnings.Concat(ofImage))
+            foreach (var warning in warnings.Concat(ofImage).Concat(IneffectiveSettings.FindLinkWarnings(spec, (Instance)server)))
             {
                 server.AddNote(new Note(warning) { IsWarning = true });
             }

@@ -2,7 +2,6 @@ using Armadillo.Testing.ArangoDb.Changes;
 using Armadillo.Testing.ArangoDb.Deployments;
 using Armadillo.Testing.ArangoDb.Dumps;
 using Armadillo.Testing.ArangoDb.FailurePoints;
-using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Servers;
 using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
@@ -23,17 +22,14 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         Time = time;
         spec ??= topology.Plan.Spec.Parts.Select(part => part.Source).OfType<ArangoSpec>().FirstOrDefault()
             ?? throw new ArgumentException($"Topology '{topology.Name}' was not started from an ArangoDB spec.", nameof(topology));
-        _connection = new ArangoTopologyClient(
-            topology,
-            spec.CreateSecrets().GetToken(topology.Workspace.Directory),
-            testedServers => ArangoHttpClientFactory.CreateClient(topology, spec.Http2, spec.UnixSockets, testedServers),
-            time);
+        _connection = new ArangoTopologyClient(topology, spec.CreateSecrets().GetToken(topology.Workspace.Directory), spec.Clients, time);
         _session = spec.RenewToken is { } renewToken ? new UserSession(Token!, renewToken, token => _connection.Token = token, time) : null;
         Spec = spec;
         _servers = new ServerList(() => GetInstances(topology, spec), CreateServer);
         TopologyFailurePoints = new TopologyFailurePoints(topology, Servers, spec.GetStartupFailurePoints);
         Changes = new TemporaryChanges(topology.Events);
-        topology.CrashReports.AddDetails(_ => TopologyFailurePoints.Describe().Concat(Changes.Describe()).Concat(AgencyDumpFiles.StartWritingAfterCrash(topology, Servers, Token)));
+        topology.CrashReports.AddDetails(_ => TopologyFailurePoints.Describe().Concat(Changes.Describe())
+            .Concat(AgencyDumpFiles.StartWritingAfterCrash(spec.Clients, topology, Servers, Token)));
 
         ArangoServer CreateServer(Instance instance)
         {

@@ -36,6 +36,18 @@ public sealed class PlainFixtureTests
     }
 
     [Fact]
+    public async Task Without_an_adapter_the_first_point_warns_that_it_reaches_the_next_test()
+    {
+        await using var single = new OneServer();
+
+        await single.FailurePoints.SetAsync(Requests.Writing("orders"), ArangoErrors.WriteConflict);
+        await single.FailurePoints.SetAsync(Requests.Writing("payments"), ArangoErrors.WriteConflict);
+
+        var warning = Assert.Single(single.Topology.Events.Events.OfType<Note>(), note => note.IsWarning);
+        Assert.Matches("reaches the next test.*ArmadilloTestFramework", warning.Text);
+    }
+
+    [Fact]
     public async Task What_OnceAsync_creates_stays_and_what_its_caller_has_created_before_does_not()
     {
         await using var tests = new TestSeries<OneServer>(() => new());

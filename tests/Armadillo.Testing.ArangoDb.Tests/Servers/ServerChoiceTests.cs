@@ -76,6 +76,7 @@ public sealed class ServerChoiceTests : IAsyncLifetime
               - the variable ARMADILLO_ARANGOD: the path of an arangod, the address of a running deployment, docker:arangodb:3.12, or the word emulator
               - in the file armadillo.json: the key ArangoDb:Arangod, for a fixture
               - arangod on PATH; with ArangoDb:FallbackImage, such as arangodb:3.12, that image runs wherever it is missing
+            The emulator needs the package Armadillo.ArangodEmulator, and an image needs Armadillo.Testing.Containers.
             """.ReplaceLineEndings("\n"),
             message);
     }

@@ -23,6 +23,20 @@ public sealed class ClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
+    public async Task Coordinators_stop_first_and_agents_last_also_with_added_servers()
+    {
+        await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1 });
+        await cluster.AddDbServerAsync();
+
+        await cluster.StopAsync();
+
+        var roles = cluster.Events.Events.OfType<InstanceStateChanged>().Where(change => change.To is "Stopping" or "Stopped")
+            .Select(change => change.Instance!.Split('-')[0]);
+        Assert.Matches("^(coordinator)+(dbserver)+(agent)+$", string.Concat(roles));
+    }
+
+    [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
     [Slow]
     public async Task Installed_servers_start_as_a_cluster_and_are_upgraded_from_the_oldest_to_the_newest_version()

@@ -1,0 +1,62 @@
+namespace Armadillo.Testing.ArangoDb.Specs;
+
+/// <summary>Finds the settings of a spec that the chosen server or a link leaves without effect.</summary>
+internal static class IneffectiveSettings
+{
+    public static IEnumerable<string> FindWarnings(ArangoSpec spec)
+    {
+        if (spec.Arangod!.Address is not null)
+        {
+            return ListLaunchSettings(spec).Select(name => $"{name} has no effect on an existing deployment");
+        }
+
+        if (spec.Arangod.IsEmulator && (spec.EncryptionAtRest || spec.EncryptionKeyFile is not null))
+        {
+            var name = spec.EncryptionAtRest ? nameof(spec.EncryptionAtRest) : nameof(spec.EncryptionKeyFile);
+            return [$"{name} encrypts nothing on the emulator, which only checks the key. Choose a real server with ARMADILLO_ARANGOD"];
+        }
+
+        return spec is { UnixSockets: true, Clients.UnixSockets: false }
+            ? [$"{nameof(spec.UnixSockets)} has no effect on a server in a container, so the library's clients use TCP"]
+            : [];
+    }
+
+    public static IEnumerable<string> FindLinkWarnings(ArangoSpec spec, Instance server)
+    {
+        if (spec.EntryPointRole == ArangoRole.Agent)
+        {
+            yield break;
+        }
+
+        var throughLink = spec.Clients.ThroughLinkOf(server);
+        if (spec.Clients.Http2 && !throughLink.Http2)
+        {
+            yield return $"{nameof(spec.Http2)} has no effect on a TestDatabase, because an observed connection must use HTTP/1.1";
+        }
+
+        if (spec.Clients.UnixSockets && !throughLink.UnixSockets)
+        {
+            yield return $"{nameof(spec.UnixSockets)} has no effect on a TestDatabase, because link faults and failure points need TCP";
+        }
+    }
+
+    private static IEnumerable<string> ListLaunchSettings(ArangoSpec spec)
+    {
+        ArangoRole[] roles = [ArangoRole.Agent, ArangoRole.DbServer, ArangoRole.Coordinator];
+        (string Name, bool IsSet)[] settings =
+        [
+            (nameof(spec.UnixSockets), spec.UnixSockets),
+            (nameof(spec.TlsKeyFile), spec.TlsKeyFile is not null),
+            (nameof(spec.EncryptionAtRest), spec.EncryptionAtRest),
+            (nameof(spec.EncryptionKeyFile), spec.EncryptionKeyFile is not null),
+            (nameof(spec.RotatableJwtSecret), spec.RotatableJwtSecret),
+            (nameof(spec.Memory), spec.Memory is not null),
+            (nameof(spec.ReplicationVersion), spec.ReplicationVersion is not null),
+            (nameof(spec.JavaScriptDirectory), spec.JavaScriptDirectory is not null),
+            (nameof(spec.Template), spec.Template is not null),
+            (nameof(spec.Environment), spec.Environment.Count > 0),
+            (nameof(spec.Options), roles.Any(role => spec.Options.With(spec.GetRoleOptions(role)).Names.Any())),
+        ];
+        return settings.Where(setting => setting.IsSet).Select(setting => setting.Name);
+    }
+}

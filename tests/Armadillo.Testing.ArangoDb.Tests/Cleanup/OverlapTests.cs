@@ -1,0 +1,145 @@
+using System.Text.Json.Nodes;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.TestLifetime.SetUps;
+using Armadillo.Testing.Tests.Baselines;
+using OneServer = Armadillo.Testing.ArangoDb.Tests.Fixtures.PlainFixtureTests.OneServer;
+
+namespace Armadillo.Testing.ArangoDb.Tests.Cleanup;
+
+/// <summary>The leftover check beside the set-ups and tests of other classes, on a server without a reset.</summary>
+public sealed class OverlapTests : IAsyncLifetime
+{
+    private readonly TaskCompletionSource _testRuns = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private TestSeries<OneServer> Tests { get; } = new(() => new());
+
+    private TestDatabase Database => Tests.Fixture.MainDatabase;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => Tests.DisposeAsync().AsTask();
+
+    [Fact]
+    public async Task What_a_set_up_creates_during_a_test_is_kept_and_the_next_test_is_checked_again()
+    {
+        var other = new ClassSeries<OneServer>(Tests, "Invoices");
+        var setUp = DuringTestAsync(() => other.SetUpAsync(async () =>
+        {
+            await CreateAsync(Database, "database", "invoices");
+            await CreateAsync(Database, "user", "clerk");
+            await Database.CreateCollectionAsync("rates");
+        }));
+
+        var output = await RunTestUntilAsync(setUp, () => Database.CreateCollectionAsync("own"));
+
+        Assert.Contains(
+            "kept database invoices, collection _system/rates, user clerk, which the set-up of Invoices", output, StringComparison.Ordinal);
+        await AssertCollectionsAsync("rates");
+        await AssertLeftoverFailsAsync();
+    }
+
+    [Fact]
+    public async Task What_a_stored_client_creates_for_a_teardown_or_for_another_test_is_kept()
+    {
+        var stored = Database;
+        var other = new ClassSeries<OneServer>(Tests, "Invoices");
+        var others = DuringTestAsync(async () =>
+        {
+            await other.EndAsync(() => stored.CreateCollectionAsync("archive"));
+            await Tests.TryRunAsync(() => stored.CreateCollectionAsync("notes"), []);
+        });
+
+        var output = await RunTestUntilAsync(others);
+
+        Assert.Contains("which the teardown of Invoices or test 2 may have created", output, StringComparison.Ordinal);
+        await AssertCollectionsAsync("archive", "notes");
+        await AssertLeftoverFailsAsync();
+    }
+
+    [Fact]
+    public async Task A_test_waits_for_set_ups_that_know_the_address_so_that_only_its_own_item_fails_it()
+    {
+        var group = await CreateGroupAsync();
+        var (first, second) = (BeginClass(group, SetUpAccess.SetUpOnly), BeginClass(group, SetUpAccess.WholeClass));
+
+        var test = AssertLeftoverFailsAsync();
+        await CreateAsync(Database, "collection", "rates");
+        first.EndSetUp();
+        second.EndSetUp();
+
+        await test;
+        await AssertCollectionsAsync("rates");
+    }
+
+    [Theory]
+    [InlineData(SetUpAccess.None)]
+    [InlineData(SetUpAccess.SetUpOnly)]
+    public async Task A_set_up_that_has_no_turn_or_waits_for_a_test_keeps_its_items(SetUpAccess access)
+    {
+        Tests.Fixture.Settings["Tests:IdleTimeout"] = "1s";
+        var scope = BeginClass(await CreateGroupAsync(), access);
+
+        await RunTestUntilAsync(DuringTestAsync(() => CreateAsync(Database, "collection", "rates")));
+        scope.EndSetUp();
+
+        await AssertCollectionsAsync("rates");
+    }
+
+    [Fact]
+    public async Task A_set_up_that_has_its_turn_can_capture_the_baseline()
+    {
+        Tests.Fixture.Settings["Tests:IdleTimeout"] = "1h";
+        var scope = BeginClass(await CreateGroupAsync(), SetUpAccess.SetUpOnly);
+        SetUpScope.Follow(() => scope);
+
+        await Database.CreateCollectionAsync("rates");
+        await Tests.Fixture.CaptureBaselineAsync().WaitAsync(TimeSpan.FromMinutes(2));
+        scope.EndSetUp();
+
+        await AssertCollectionsAsync("rates");
+    }
+
+    private static async Task CreateAsync(TestDatabase database, string kind, string name)
+    {
+        var body = new JsonObject { [kind == "user" ? "user" : "name"] = name };
+        Assert.True((await database.SendAsync(HttpMethod.Post, $"_api/{kind}", body)).IsSuccess);
+    }
+
+    /// <summary>Returns a group of classes whose set-up has read the address.</summary>
+    private async Task<SetUpScope> CreateGroupAsync()
+    {
+        var group = new SetUpScope(Tests.Run, parent: null, new SetUpDescription("Group", typeof(OverlapTests)));
+        SetUpScope.Follow(() => group);
+        await Database.QueryAsync("RETURN 1");
+        return group;
+    }
+
+    private SetUpScope BeginClass(SetUpScope group, SetUpAccess access)
+    {
+        var scope = new SetUpScope(Tests.Run, group, new SetUpDescription("Rates", typeof(string)) { IsClass = true }) { Access = access };
+        scope.BeginCode();
+        return scope;
+    }
+
+    private async Task DuringTestAsync(Func<Task> workAsync)
+    {
+        await _testRuns.Task;
+        await workAsync();
+    }
+
+    private Task<string> RunTestUntilAsync(Task other, Func<Task>? bodyAsync = null) => Tests.RunAsync(async () =>
+    {
+        _testRuns.SetResult();
+        await other;
+        await (bodyAsync?.Invoke() ?? Task.CompletedTask);
+    });
+
+    private async Task AssertCollectionsAsync(params string[] expected) => await Tests.RunAsync(async () =>
+        Assert.Equal(expected, (await Database.Requests.ListCollectionsAsync(default)).Order(StringComparer.Ordinal)));
+
+    private async Task AssertLeftoverFailsAsync()
+    {
+        var (_, problems) = await Tests.TryRunAsync(() => CreateAsync(Database, "collection", "forgotten"), [Tests.Fixture]);
+        Assert.Equal(["collection _system/forgotten"], Assert.IsType<TestLeftoversException>(Assert.Single(problems)).Leftovers);
+    }
+}

@@ -1,0 +1,92 @@
+using System.Net;
+using Armadillo.Testing.ArangoDb.Isolation;
+using Armadillo.Testing.ArangoDb.Programs;
+using Armadillo.Testing.ArangoDb.Specs;
+using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.RequestFailures;
+using Armadillo.Testing.Tests.Baselines;
+
+namespace Armadillo.Testing.ArangoDb.Tests.Servers;
+
+public sealed class TransportTests
+{
+    [Fact]
+    [Trait(Needs.Trait, Needs.Process)]
+    public async Task Databases_and_migrations_use_HTTP_2_on_the_Unix_socket()
+    {
+        await using var lab = new Lab();
+        List<Version> versions = [];
+        var migration = ArangoMigration.FromCode("version", async (database, _) => versions.Add(await GetVersionAsync(database)));
+        var spec = Lab.SingleServer with { Http2 = true, UnixSockets = true, Migrations = [migration] };
+        await using var single = await lab.Starter.StartAsync(spec);
+
+        var fresh = await TestDatabaseFactory.CreateAsync(single, CancellationToken.None);
+        versions.Add(await GetVersionAsync(fresh));
+        fresh.Close();
+
+        Assert.Equal([HttpVersion.Version20, HttpVersion.Version20, HttpVersion.Version20], versions);
+        Assert.Empty(ListWarnings(single.Topology));
+
+        // The TCP port stays open.
+        File.Delete(Path.Combine(single.Server.Instance.Directories.Root, "arangod.sock"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => GetVersionAsync(single.Server.Database));
+    }
+
+    [Fact]
+    [Trait(Needs.Trait, Needs.Process)]
+    public async Task An_observed_database_still_hits_its_points_and_the_start_names_the_price()
+    {
+        await using var tests = new TestSeries<Observed>(() => new());
+
+        await tests.RunAsync(async () =>
+        {
+            var database = tests.Fixture.MainDatabase;
+            await database.FailurePoints.SetAsync(Requests.Any, ArangoErrors.Unavailable.Once());
+
+            await Assert.ThrowsAsync<ArangoRequestException>(() => database.QueryAsync("RETURN 1"));
+            Assert.Collection(
+                ListWarnings(tests.Fixture.Topology),
+                warning => Assert.StartsWith("Http2 has no effect on a TestDatabase", warning, StringComparison.Ordinal),
+                warning => Assert.StartsWith("UnixSockets has no effect on a TestDatabase", warning, StringComparison.Ordinal));
+        });
+    }
+
+    [Fact]
+    public async Task A_point_at_the_requests_of_a_server_with_TLS_names_TLS()
+    {
+        await using var lab = new Lab();
+        await using var single = await lab.Starter.StartAsync(Lab.SingleServer with { TlsKeyFile = lab.WriteCertificate() });
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => single.FailurePoints.SetAsync(Requests.Any, ArangoErrors.Unavailable));
+
+        Assert.Contains("because TLS encrypts them", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("emulator", "EncryptionAtRest")]
+    [InlineData("docker:arangodb:3.12", "UnixSockets")]
+    [InlineData("http://127.0.0.1:8529", "UnixSockets EncryptionAtRest")]
+    public void Settings_without_effect_on_the_chosen_server_are_named(string arangod, string expected)
+    {
+        var chosen = ArangodLocator.Find(arangod, null);
+        var spec = new SingleServerSpec { Arangod = chosen, Http2 = true, UnixSockets = true, EncryptionAtRest = true };
+
+        Assert.Equal(expected, string.Join(' ', IneffectiveSettings.FindWarnings(spec).Select(warning => warning.Split(' ')[0])));
+    }
+
+    private static IEnumerable<string> ListWarnings(Topology topology) =>
+        topology.Events.Events.OfType<Note>().Where(note => note.IsWarning).Select(note => note.Text);
+
+    private static async Task<Version> GetVersionAsync(TestDatabase database)
+    {
+        using var response = await database.HttpClient.GetAsync("_api/version");
+        return response.EnsureSuccessStatusCode().Version;
+    }
+
+    [ObserveConnections]
+    private sealed class Observed : SingleServerFixture
+    {
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { Http2 = true, UnixSockets = true };
+    }
+}

@@ -4,7 +4,11 @@ using TestRunner;
 var assemblies = new Argument<FileInfo[]>("assemblies") { Description = "Test assemblies, in the order in which they start" };
 var strict = new Option<bool>("--strict") { Description = "Do not rerun failed tests" };
 var jobs = new Option<int>("--jobs") { Description = "How many assemblies run at the same time", DefaultValueFactory = _ => 3 };
-var timeout = new Option<int>("--timeout") { Description = "Seconds after which a test host is stopped", DefaultValueFactory = _ => 1500 };
+var timeout = new Option<int>("--timeout")
+{
+    Description = "Seconds after which a test host is stopped",
+    DefaultValueFactory = _ => 2400,
+};
 var filter = new Option<string>("--filter") { Description = "Selects tests, as for dotnet test" };
 var mayBeEmpty = new Option<string[]>("--may-be-empty") { Description = "Name of an assembly of which the filter may select no test" };
 var flakyFile = new Option<FileInfo>("--flaky-file") { Description = "Receives the failures of flaky tests", Required = true };

@@ -17,6 +17,13 @@ public sealed class FixtureObjectTests
         CheckAsync<WithStream>(sharesServers: false, fixture => fixture.Stream);
 
     [Fact]
+    public Task So_does_an_assigned_callback_into_the_fixture() => CheckAsync<WithCallback>(sharesServers: false, fixture => fixture.Send);
+
+    [Fact]
+    public Task So_does_an_assigned_fake_that_has_a_list_of_the_fixture() =>
+        CheckAsync<WithFake>(sharesServers: false, fixture => fixture.Mailer?.Sent);
+
+    [Fact]
     public Task Seeded_items_are_copied_into_the_list_of_each_fixture() => CheckAsync<WithRecords>(sharesServers: true, fixture =>
     {
         Assert.Equal("ann", Assert.Single(fixture.Users).Name);
@@ -41,7 +48,7 @@ public sealed class FixtureObjectTests
 
     private sealed class Mailer
     {
-        public List<string> Sent { get; } = [];
+        public List<string> Sent { get; init; } = [];
     }
 
     private sealed class WithHelper : Library
@@ -50,6 +57,24 @@ public sealed class FixtureObjectTests
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
             Task.Run(() => Mailer.Sent.Add("ann"), cancellationToken);
+    }
+
+    private sealed class WithCallback : Library
+    {
+        private readonly List<string> _calls = [];
+
+        public Action<string>? Send { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Send = text => _calls.Add(text));
+    }
+
+    private sealed class WithFake : Library
+    {
+        private readonly List<string> _calls = [];
+
+        public Mailer? Mailer { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Mailer = new() { Sent = _calls });
     }
 
     private sealed class WithList : Library

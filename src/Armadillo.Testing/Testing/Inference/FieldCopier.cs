@@ -30,7 +30,9 @@ internal sealed class FieldCopier : PreparationRecorder
         var mustShare = !preparation.CanHaveOwnServers();
         var mayDispose = CustomDisposal.IsImplementedBy(fixture.GetType());
         var copies = mutated.ConvertAll(state => state.PrepareCopy(mustShare, mayDispose));
-        var canAssign = mustShare || !mayDispose || !values.Values.Any(value => HasDisposablePart(Fingerprint.OfPart(fixture, value)));
+        var ownCollections = before.Where(state => !assigned.Contains(state.Field)).Select(state => state.Field.GetValue(fixture))
+            .Where(value => IsEmptyCollection(value) && value is not Array).ToHashSet(ReferenceEqualityComparer.Instance);
+        var canAssign = mustShare || !values.Values.Any(value => IsTiedToFixture(Fingerprint.OfPart(fixture, value)));
         return other =>
         {
             if (!canAssign || !copies.TrueForAll(copy => copy.CanApply(other)))
@@ -46,6 +48,11 @@ internal sealed class FieldCopier : PreparationRecorder
 
             return true;
         };
+
+        // A fake that writes to the first fixture would leave the other fixture's list of calls empty.
+        bool IsTiedToFixture(Fingerprint content) => content.RefersToOwner
+            || content.Parts.Any(part => ownCollections.Contains(part.Value))
+            || (mayDispose && HasDisposablePart(content));
     }
 
     /// <summary>Returns all fields except those of this library's base class, which hold the state of the fixture itself.</summary>
@@ -60,6 +67,9 @@ internal sealed class FieldCopier : PreparationRecorder
         }
     }
 
+    private static bool IsEmptyCollection(object? value) =>
+        value is ICollection items && FrameworkTypes.Contains(items.GetType()) && items.Count == 0;
+
     private static bool HasDisposablePart(Fingerprint content) => content.Parts.Any(part => part.Value is IDisposable or IAsyncDisposable);
 
     /// <summary>Gives another fixture the content of one field.</summary>
@@ -70,8 +80,7 @@ internal sealed class FieldCopier : PreparationRecorder
     {
         private readonly object? _value = member.GetValue(fixture);
         private readonly Fingerprint _content = Fingerprint.OfPart(fixture, member.GetValue(fixture));
-        private readonly bool _wasEmpty =
-            member.GetValue(fixture) is ICollection items && FrameworkTypes.Contains(items.GetType()) && items.Count == 0;
+        private readonly bool _wasEmpty = IsEmptyCollection(member.GetValue(fixture));
 
         public FieldInfo Field => member;
 

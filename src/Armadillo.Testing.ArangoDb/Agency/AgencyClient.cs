@@ -111,7 +111,13 @@ internal sealed class AgencyClient : IAgency
 
     /// <summary>Waits for the value at one path, or for an array of the values at several. Messages contain only the reason, not the value.</summary>
     internal Task WaitForAsync(IReadOnlyList<AgencyPath> paths, string description, Func<JsonNode?, string?> findProblem, TimeSpan timeout, CancellationToken cancellationToken) =>
-        _waits.WaitForAsync(paths, description, findProblem, false, timeout, cancellationToken);
+        _waits.WaitForAsync(
+            paths,
+            description,
+            value => findProblem(value) is { } problem ? $"{problem} (read from the agency's {string.Join(", ", paths)})" : null,
+            includeValue: false,
+            timeout,
+            cancellationToken);
 
     public Task<AgentConfig> GetConfigAsync(ArangoServer agent, CancellationToken cancellationToken) => _leadership.GetConfigAsync(agent, cancellationToken);
 

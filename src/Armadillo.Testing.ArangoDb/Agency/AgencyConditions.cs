@@ -3,6 +3,7 @@ using Armadillo.Testing.ArangoDb.Http;
 namespace Armadillo.Testing.ArangoDb.Agency;
 
 /// <summary>Conditions about who leads the agency.</summary>
+/// <remarks>Only the leader reports <c>lastAcked</c>. That is undocumented; ArangoDB's own test harness relies on it too.</remarks>
 internal static class AgencyConditions
 {
     /// <summary>Exactly one agent leads, every agent knows all the others, and all name the same leader. The answer of a single agent is not enough.</summary>
@@ -49,7 +50,7 @@ internal static class AgencyConditions
         var leaders = results.Where(a => a.Config!.IsLeading).ToList();
         return leaders.Count == 1
             ? (true, $"{leaders[0].Name} leads in term {leaders[0].Config!.Term}")
-            : (false, $"{leaders.Count} agents say that they lead");
+            : (false, $"{leaders.Count} agents say that they lead (lastAcked in /_api/agency/config)");
     }
 
     private static async Task<(string Name, AgentConfig? Config, string Problem)> GetConfigAsync(

@@ -9,6 +9,9 @@ namespace Armadillo.Testing.ArangoDb.Agency;
 /// <summary>
 /// Sends requests to the leading agent, starting with the last known leader. Redirects are followed to agents of this topology only.
 /// </summary>
+/// <remarks>
+/// The manuals of 3.11 to 4.0 do not describe these routes. Sources: the manual of 3.9, and RestAgencyHandler.cpp of about 3.8.
+/// </remarks>
 internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServer> agents, TimeSpan timeout, TimeProvider time)
 {
     private const int MaxRedirects = 5;

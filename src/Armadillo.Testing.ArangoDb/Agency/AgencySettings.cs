@@ -6,6 +6,7 @@ using Armadillo.Testing.ArangoDb.Changes;
 namespace Armadillo.Testing.ArangoDb.Agency;
 
 /// <summary>Changes settings of running agents (PUT /_api/agency/config, arangod 3.12).</summary>
+/// <remarks>The route is undocumented. ArangoDB's own tests set the delays in this way, which exist since 3.10.2.</remarks>
 internal sealed class AgencySettings(IReadOnlyList<ArangoServer> agents, TemporaryChanges changes)
 {
     private const string Route = "/_api/agency/config";

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.ArangoDb.Data;
 using Armadillo.Testing.ArangoDb.Search;
-using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
@@ -82,7 +81,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
         if (arango is ArangoCluster cluster)
         {
-            await ReplicaRecovery.WaitAsync(cluster, cancellationToken).ConfigureAwait(false);
+            await cluster.Recovery.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return null;

@@ -1,4 +1,3 @@
-using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Cleanup;
@@ -49,7 +48,7 @@ internal sealed class ArangoCleanup(KitServers<ArangoTopology> topologies) : ITe
                 await cluster.WaitUntilHealthyAsync(null, cancellationToken).ConfigureAwait(false);
                 if (!cluster.IsDeployment)
                 {
-                    await ReplicaRecovery.WaitAsync(cluster, cancellationToken).ConfigureAwait(false);
+                    await cluster.Recovery.WaitAsync(cancellationToken).ConfigureAwait(false);
                 }
 
                 break;

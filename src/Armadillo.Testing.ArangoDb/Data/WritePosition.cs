@@ -3,6 +3,10 @@ using System.Text.Json.Nodes;
 namespace Armadillo.Testing.ArangoDb.Data;
 
 /// <summary>Finds out with one request for each server with data whether anything was written.</summary>
+/// <remarks>
+/// The tick is documented from 3.11 to 4.0. It is RocksDB's sequence number, and so covers all databases:
+/// <c>RocksDBWalAccess::lastTick</c>.
+/// </remarks>
 internal static class WritePosition
 {
     /// <summary>

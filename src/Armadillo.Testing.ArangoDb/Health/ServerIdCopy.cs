@@ -6,6 +6,9 @@ namespace Armadillo.Testing.ArangoDb.Health;
 /// Copies the file with a server's id out of its container. The kit reads it from the data directory, which stays empty on this machine
 /// when the engine runs elsewhere, as Docker Desktop does.
 /// </summary>
+/// <remarks>
+/// The file is described in the release notes of 3.4. Unlike <c>/_admin/server/id</c>, it also works for a stopped server.
+/// </remarks>
 internal static class ServerIdCopy
 {
     private const string FileName = "UUID";

@@ -5,6 +5,7 @@ using Armadillo.Testing.ArangoDb.Agency;
 namespace Armadillo.Testing.ArangoDb.Operations;
 
 /// <summary>The jobs of a cluster's supervision, which it keeps below Target in the agency (arangod 3.12).</summary>
+/// <remarks>No documented route lists jobs. Sources: RestAdminClusterHandler.cpp of 3.12, and agency dumps of 3.6 to 3.10.</remarks>
 internal sealed class ClusterJobs(AgencyClient agency, TimeProvider time)
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(2);

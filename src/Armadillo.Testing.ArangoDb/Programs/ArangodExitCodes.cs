@@ -1,6 +1,7 @@
 namespace Armadillo.Testing.ArangoDb.Programs;
 
 /// <summary>Meanings of arangod's exit codes (3.12).</summary>
+/// <remarks>The manuals of 3.11, 3.12 and 4.0 list the same codes, except that 3.11 lacks 30.</remarks>
 internal static class ArangodExitCodes
 {
     public const int UnknownOption = 3;

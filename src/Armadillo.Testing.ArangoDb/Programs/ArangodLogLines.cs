@@ -1,6 +1,9 @@
 namespace Armadillo.Testing.ArangoDb.Programs;
 
 /// <summary>Classifies arangod's log lines.</summary>
+/// <remarks>
+/// The format is documented since 3.5, but the IDs are not. They only select lines for reports, and no wait depends on them.
+/// </remarks>
 internal static class ArangodLogLines
 {
     /// <summary>As text with and without message ids, and as JSON.</summary>

@@ -6,6 +6,7 @@ namespace Armadillo.Testing.ArangoDb.Records;
 /// Recognizes the values of <c>_rev</c>. A revision is a hybrid logical clock with six bits in each character: the Unix time in
 /// milliseconds, and then a counter.
 /// </summary>
+/// <remarks>The manual promises no format. The clock is confirmed for 3.10 in https://github.com/arangodb/arangodb/pull/18188.</remarks>
 internal static partial class Revisions
 {
     private const string Alphabet = "-_ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";

@@ -39,11 +39,22 @@ public sealed partial class ArangoServer
     /// environment.
     /// </summary>
     /// <returns>Path of the file, in the server's directory.</returns>
-    /// <exception cref="ArangoRequestException">The server does not respond, or cannot write profiles.</exception>
+    /// <exception cref="ArangoRequestException">The server does not respond, or fails to write the profile.</exception>
+    /// <exception cref="TestSkippedException">The server is a build without memory profiling.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
     public async Task<string> WriteHeapProfileAsync(CancellationToken cancellationToken = default)
     {
-        var profile = await SendOrThrowAsync(HttpMethod.Get, "/_admin/status?memory=true", null, cancellationToken).ConfigureAwait(false);
+        ArangoResponse profile;
+        try
+        {
+            // The parameter and its 501 are undocumented. Source: RestStatusHandler.cpp, read in a version before 3.11.
+            profile = await SendOrThrowAsync(HttpMethod.Get, "/_admin/status?memory=true", null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ArangoRequestException e) when (e.Response is { Status: 501 })
+        {
+            throw new TestSkippedException($"{Name} is a build without memory profiling, which a heap profile needs ({e.Response})");
+        }
+
         var path = Path.Combine(Instance.Directories.Root, string.Create(CultureInfo.InvariantCulture, $"{Name}-{_connection.Time.GetUtcNow():HHmmss-fff}.heap"));
         await File.WriteAllTextAsync(path, profile.Body, cancellationToken).ConfigureAwait(false);
         return path;

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Armadillo.Testing.ArangoDb.Shards;
 
 /// <summary>Reads from the agency where the shards are: what is planned, and what the leaders report.</summary>
+/// <remarks>No documented route lists the replicas in sync. Source: <c>FollowerInfo::persistInAgency</c>, read for 3.12.</remarks>
 internal static class ShardParser
 {
     public static IReadOnlyList<Shard> Parse(JsonNode? plannedCollections, JsonNode? currentCollections, IReadOnlyList<ArangoServer> servers, string? database, string? collection)

@@ -2,7 +2,7 @@ namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>
 /// Timing of elections and of the supervision. The short default election timeouts apply to the emulator and with
-/// <see cref="ClusterSpec.FastFailover"/>. Otherwise a real arangod gets its own defaults, 1 s and 5 s, unless you change one of the two.
+/// <see cref="ClusterSpec.FastElections"/>. Otherwise a real arangod gets its own defaults, 1 s and 5 s, unless you change one of the two.
 /// </summary>
 public sealed record AgencyTiming
 {

@@ -194,7 +194,8 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
         {
             timing = timing.ForFastFailover(arangod.IsEmulator);
         }
-        else if (!arangod.IsEmulator)
+
+        if (!arangod.IsEmulator && spec is not ClusterSpec { FastFailover: true, FastElections: true })
         {
             timing = timing.ForRealAgents();
         }

@@ -24,6 +24,12 @@ public sealed record ClusterSpec : ArangoSpec
     public bool FastFailover { get; init; }
 
     /// <summary>
+    /// Whether <see cref="FastFailover"/> also gives real agents election timeouts of 0.25 s and 1 s, instead of 1 s and 5 s. On a busy
+    /// machine, they risk needless elections, each of which can delay FAILED by 55 s. Default: yes; no at level 2 of the defaults.
+    /// </summary>
+    public bool FastElections { get; init; } = true;
+
+    /// <summary>
     /// Whether the connections to the servers can be disturbed (<see cref="TopologySpec.AllowLinkFaults"/>). Default: no.
     /// Clients are not affected: coordinators tell them their direct addresses, not those of the links.
     /// </summary>

@@ -10,10 +10,17 @@ public sealed partial class ArangoCluster
     /// <param name="participants">Default: three database servers, or as many as there are.</param>
     /// <param name="writeConcern">Number of participants that must have an entry before it is committed. Default: 2.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <exception cref="ArgumentException">The database does not exist.</exception>
     public async Task<ReplicatedLog> CreateReplicatedLogAsync(
         string database, IReadOnlyList<ArangoServer>? participants = null, int writeConcern = 2, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(database);
+        if (await Agency.ReadAsync(AgencyPath.Plan / "Databases" / database, cancellationToken).ConfigureAwait(false) is null)
+        {
+            throw new ArgumentException(
+                $"There is no database '{database}'. Create it first, or pass the name of a {nameof(TestDatabase)}.", nameof(database));
+        }
+
         var id = await Agency.ReserveIdsAsync(1, cancellationToken).ConfigureAwait(false);
         var log = new ReplicatedLog(database, id.ToString(CultureInfo.InvariantCulture), _agency, _jobs, Servers);
         await log.CreateAsync(participants ?? [.. DbServers.Take(3)], writeConcern, cancellationToken).ConfigureAwait(false);

@@ -66,6 +66,7 @@ public sealed partial class ArangoCluster
     /// Asks a server without shards to shut down and leave the cluster. Any other, or when this fails, can only be removed when the
     /// supervision calls it FAILED, ten seconds later.
     /// </summary>
+    /// <remarks><c>remove_from_cluster</c> is undocumented. Source: RestShutdownHandler.cpp, read in versions before 3.11.</remarks>
     internal async Task ShutDownAndLeaveAsync(ArangoServer server, CancellationToken cancellationToken)
     {
         using var limit = Topology.GetDeadline(LeaveTimeout).CreateTokenSource(cancellationToken);

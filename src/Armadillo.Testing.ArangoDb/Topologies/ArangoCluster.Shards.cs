@@ -25,6 +25,9 @@ public sealed partial class ArangoCluster
     /// fails with a duplicate key.
     /// </para>
     /// <para>
+    /// Once a server of a shard is FAILED, the wait includes its replacement, if the cluster has a server to spare.
+    /// </para>
+    /// <para>
     /// If a test has disturbed a cluster, the next one begins when the servers are GOOD and the replicas of all shards are in sync.
     /// </para>
     /// </remarks>
@@ -36,11 +39,16 @@ public sealed partial class ArangoCluster
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
     public Task WaitUntilInSyncAsync(string? collection = null, string? database = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         _agency.WaitForAsync(
-            [AgencyPath.Plan / "Collections", AgencyPath.Current / "Collections"],
+            [AgencyPath.Plan / "Collections", AgencyPath.Current / "Collections", AgencyPath.Target, AgencyPath.Supervision / "Health"],
             $"the shards of {collection ?? "all collections"} are in sync",
             values =>
             {
                 var shards = ShardParser.Parse(values![0], values[1], Servers, database, collection);
+                if (shards.FirstOrDefault(new PendingFailovers(values[2], values[3], DbServers).Affect) is { } failingShard)
+                {
+                    return $"a failover is queued for {failingShard}";
+                }
+
                 return shards.Count == 0 ? "there is no such shard"
                     : shards.All(shard => shard.IsInSync) ? null
                     : string.Join("; ", shards.Where(shard => !shard.IsInSync));
@@ -175,6 +183,7 @@ public sealed partial class ArangoCluster
     private async Task<ClusterJob> RunJobAsync(string command, JsonObject body, TimeSpan? timeout, CancellationToken cancellationToken) =>
         await WaitForJobAsync(await BeginJobAsync(command, body, cancellationToken).ConfigureAwait(false), timeout, cancellationToken).ConfigureAwait(false);
 
+    /// <remarks>The manual describes only <c>cleanOutServer</c>. Source of the others: RestAdminClusterHandler.cpp of 3.12.</remarks>
     private async Task<string> BeginJobAsync(string command, JsonObject body, CancellationToken cancellationToken)
     {
         var response = await SendToCoordinatorAsync(HttpMethod.Post, $"/_admin/cluster/{command}", body, null, cancellationToken).ConfigureAwait(false);

@@ -11,6 +11,7 @@ namespace Armadillo.Testing.ArangoDb;
 public sealed partial class ArangoCluster : ArangoTopology
 {
     /// <summary>Long enough for a change of the agency's leader: the new one postpones its checks for 55 s while a server is silent.</summary>
+    /// <remarks>Source: <c>leaderFor() > 55 || earlyBird()</c> in Supervision.cpp, read in versions before 3.11.</remarks>
     internal static readonly TimeSpan HealthTimeout = TimeSpan.FromMinutes(2);
 
     private readonly AgencyClient _agency;
@@ -30,6 +31,7 @@ public sealed partial class ArangoCluster : ArangoTopology
         Coordinators = GetServersByRole(ArangoRole.Coordinator);
         _agency = new AgencyClient(Topology, Agents, Changes, Spec.AgencyTimeout, time);
         _jobs = new ClusterJobs(_agency, time);
+        Recovery = new ReplicaRecovery(this);
         if (Agents.Count > 0)
         {
             TestMarkWriter.Start(topology, _agency);
@@ -48,6 +50,8 @@ public sealed partial class ArangoCluster : ArangoTopology
 
     /// <summary>Reads, writes and watches the agency.</summary>
     public IAgency Agency => _agency;
+
+    internal ReplicaRecovery Recovery { get; }
 
     /// <summary>Returns the health of every server as reported by the supervision.</summary>
     /// <exception cref="ArangoRequestException">No running coordinator responded.</exception>
@@ -90,7 +94,9 @@ public sealed partial class ArangoCluster : ArangoTopology
             async (_, token) =>
             {
                 var record = await GetHealthAsync(server, token).ConfigureAwait(false);
-                var actual = record is null ? "not listed" : $"{record.Health.ToString().ToUpperInvariant()}, {record.SyncStatus}";
+                var actual = record is null
+                    ? "not listed in the agency's Supervision/Health"
+                    : $"{record.Health.ToString().ToUpperInvariant()}, {record.SyncStatus}";
                 return ((record?.Health ?? ServerHealth.Unknown) == health, actual);
             });
         return Topology.WaitAsync(condition, timeout ?? HealthTimeout, cancellationToken);

@@ -37,7 +37,7 @@ internal sealed class RollingRestart(ArangoCluster cluster, Func<ArangoServer, C
         var condition = Condition.When($"{agent.Name} has the agency's log up to index {commitIndex}", async (_, token) =>
         {
             var index = (await cluster.Agency.GetConfigAsync(agent, token).ConfigureAwait(false)).CommitIndex;
-            return (index >= commitIndex, $"up to {index}");
+            return (index >= commitIndex, $"up to {index} (commitIndex in /_api/agency/config)");
         });
         await cluster.Topology.WaitAsync(condition, ArangoCluster.HealthTimeout, cancellationToken).ConfigureAwait(false);
     }

@@ -27,11 +27,15 @@ public sealed class AgencyConditionsTests
 
     [Fact]
     public void Agreement_requires_that_the_leader_knows_it_leads() =>
-        Assert.Equal((false, "0 agents say that they lead"), AgencyConditions.Evaluate([Agent(1, "A1"), Agent(2, "A1"), Agent(3, "A1")], 3));
+        Assert.Equal(
+            (false, "0 agents say that they lead (lastAcked in /_api/agency/config)"),
+            AgencyConditions.Evaluate([Agent(1, "A1"), Agent(2, "A1"), Agent(3, "A1")], 3));
 
     [Fact]
     public void Two_leaders_prevent_agreement() =>
-        Assert.Equal((false, "2 agents say that they lead"), AgencyConditions.Evaluate([Agent(1, "A1", leading: true), Agent(2, "A1", leading: true), Agent(3, "A1")], 3));
+        Assert.Equal(
+            (false, "2 agents say that they lead (lastAcked in /_api/agency/config)"),
+            AgencyConditions.Evaluate([Agent(1, "A1", leading: true), Agent(2, "A1", leading: true), Agent(3, "A1")], 3));
 
     private static (string Name, AgentConfig? Config, string Problem) Agent(int number, string leader, bool leading = false, int pool = 3) => (
         $"agent-{number}",

@@ -26,8 +26,11 @@ public sealed class ReplicatedLogTests : IAsyncLifetime
 
     [Fact]
     [Slow]
-    public async Task A_log_can_be_reconfigured_and_deleted()
+    public async Task A_log_needs_a_database_and_can_be_reconfigured_and_deleted()
     {
+        var refusal = await Assert.ThrowsAsync<ArgumentException>(() => _cluster.CreateReplicatedLogAsync("missing"));
+        Assert.StartsWith("There is no database 'missing'.", refusal.Message, StringComparison.Ordinal);
+
         var servers = _cluster.DbServers;
         var log = await _cluster.CreateReplicatedLogAsync("logs", [servers[0], servers[1], servers[2]]);
         var created = await log.GetStateAsync();

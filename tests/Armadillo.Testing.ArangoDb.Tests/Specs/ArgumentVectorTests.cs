@@ -143,6 +143,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
         var chosen = new AgencyTiming { ElectionTimeoutMax = TimeSpan.FromSeconds(2) };
 
         Assert.Equal("1 5", await GetTimeoutsAsync(real));
+        Assert.Equal("1 5", await GetTimeoutsAsync(real with { FastFailover = true, FastElections = false }));
         Assert.Equal("1 5", await GetTimeoutsAsync(new AgencySpec { Arangod = real.Arangod }));
         Assert.Equal("0.25 2", await GetTimeoutsAsync(real with { Timing = chosen }));
         Assert.Equal("0.25 1", await GetTimeoutsAsync(real with { Arangod = Arangod.Emulator() }));

@@ -32,15 +32,15 @@ public sealed class SingleServerTests : IAsyncLifetime
 
     [Fact]
     [Slow]
-    public async Task Its_metrics_are_available_by_name()
+    public async Task Its_metrics_are_available_by_name_and_a_heap_profile_is_skipped()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer);
 
         var metrics = await single.Server.GetMetricsAsync();
-        var refusal = await Assert.ThrowsAsync<ArangoRequestException>(() => single.Server.WriteHeapProfileAsync());
+        var refusal = await Assert.ThrowsAsync<TestSkippedException>(() => single.Server.WriteHeapProfileAsync());
 
         Assert.Contains(metrics, metric => metric.Key.StartsWith("arangodb_", StringComparison.Ordinal) && metric.Value > 0);
-        Assert.Contains("memory profiles come from profiling builds only", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("a build without memory profiling", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -62,7 +62,10 @@ internal sealed class ServerRequest(
     public Task UnknownPathAsync() => ErrorAsync(404, 404, $"unknown path '{Path}'");
 
     public Task NotEmulatedAsync() => ErrorAsync(
-        501, 9, $"{Server.Product.EmulatorName} does not answer {Method} {Path}: it emulates arangod's lifecycle, and of its database a little on single servers");
+        501,
+        9,
+        $"{Server.Product.EmulatorName} does not answer {Method} {Path}: this request is not emulated. "
+        + "To use a real server, set ARMADILLO_ARANGOD to its executable or image");
 
     /// <summary>The body as JSON; null when it is empty or no JSON.</summary>
     public async Task<JsonNode?> ReadJsonAsync()

@@ -54,10 +54,21 @@ internal static class DataMetrics
     private static void AddShards(MetricsText text, ServerContext server, ClusterMember cluster)
     {
         var shards = server.Shards.All.ToList();
+        if (Product.IsAtLeast(3, 12, 8))
+        {
+            text.Add("arangodb_shards_follower_number", shards.Count(static s => s.State.Duty == ShardDuty.Follower));
+        }
+        else
+        {
+            // Older servers count only the databases of their last maintenance round, which is a random one while nothing changes:
+            // https://github.com/arangodb/arangodb/issues/14183
+            var database = shards.Select(static s => s.Database).Distinct().Shuffle().FirstOrDefault();
+            shards.RemoveAll(s => s.Database != database);
+        }
+
         var led = shards.Where(static s => s.State.Duty is ShardDuty.Leader or ShardDuty.Resigned).ToList();
         text.Add("arangodb_shards_number", shards.Count);
         text.Add("arangodb_shards_leader_number", led.Count);
-        text.Add("arangodb_shards_follower_number", shards.Count(static s => s.State.Duty == ShardDuty.Follower));
 
         // Measured by the plan, as the server does: a shard without planned followers lacks none.
         var planned = led.ToDictionary(

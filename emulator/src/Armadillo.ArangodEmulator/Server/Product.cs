@@ -31,7 +31,8 @@ internal static class Product
     public const string ReplicationVersionOption = "database.default-replication-version";
 
     public static string FullVersion =>
-        $"ArangoDB {ServerVersion} [linux] 64bit, {EmulatorName} {EmulatorVersion}, an emulator of arangod's lifecycle, no database";
+        $"ArangoDB {ServerVersion} [linux] 64bit, {EmulatorName} {EmulatorVersion}, "
+        + "an emulator for tests (ARMADILLO_ARANGOD selects a real server)";
 
     /// <summary>Changes the version before the server starts; false when it is none.</summary>
     public static bool TrySetVersion(string text)

@@ -142,6 +142,8 @@
       href: design/writing-a-kit.md
     - name: Class set-ups
       href: design/class-set-ups.md
+    - name: What the kit assumes about arangod
+      href: design/arangod-assumptions.md
     - name: Code that runs inside your calls
       href: design/hooks.md
     - name: Rules for migration folders

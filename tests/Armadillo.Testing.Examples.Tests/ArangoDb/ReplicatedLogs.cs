@@ -1,30 +1,27 @@
-using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb;
 
 namespace Examples.ArangoDb.ReplicatedLogs;
 
+#region docs/servers/cluster.md
 public sealed class ClusterWithLogs : ClusterFixture
 {
     protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Agents = 1, DbServers = 3, ReplicationVersion = "2" };
-
-    protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
-        Coordinators[0].SendAsync(HttpMethod.Post, "/_api/database", new JsonObject { ["name"] = "database" }, cancellationToken);
 }
 
-public sealed class LogTests(ArangoCluster cluster) : IClassFixture<ClusterWithLogs>
+public sealed class LogTests(ArangoCluster cluster, TestDatabase database) : IClassFixture<ClusterWithLogs>
 {
-    #region docs/servers/cluster.md
     [Fact]
     [RequiresReplicatedLogs]
-    public async Task A_log_elects_a_new_leader()
+    public async Task A_log_gets_a_new_term_and_a_chosen_leader()
     {
-        ReplicatedLog log = await cluster.CreateReplicatedLogAsync("database");
+        ReplicatedLog log = await cluster.CreateReplicatedLogAsync(database.Name);
         ReplicatedLogState before = await log.GetStateAsync();
 
-        ReplicatedLogState after = await log.ForceElectionAsync();
+        ReplicatedLogState elected = await log.ForceElectionAsync();
+        ReplicatedLogState chosen = await log.SetLeaderAsync(cluster.DbServers[2]);
 
-        Assert.True(after.Term > before.Term);
-        Assert.NotNull(after.Leader);
+        Assert.True(elected.Term > before.Term);
+        Assert.Equal(cluster.DbServers[2], chosen.Leader);
     }
-    #endregion
 }
+#endregion

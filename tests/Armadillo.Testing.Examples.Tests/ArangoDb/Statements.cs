@@ -128,6 +128,68 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
         await DeleteAsync("/_api/collection/orders");
     }
 
+    [Fact]
+    public async Task A_resumed_server_reports_its_figures()
+    {
+        #region docs/servers/cluster.md
+        ArangoServer server = cluster.DbServers[0];
+        await server.SuspendAsync();
+        await server.ResumeAsync();
+
+        IReadOnlyDictionary<string, double> metrics = await server.GetMetricsAsync();
+        ProcessUsage? usage = await server.Instance.MeasureAsync();
+        #endregion
+
+        Assert.NotEmpty(metrics);
+        Assert.True(usage?.MemoryBytes > 0);
+    }
+
+    [Fact]
+    public async Task An_added_server_joins_and_leaves()
+    {
+        #region docs/servers/cluster.md
+        ArangoServer added = await cluster.AddDbServerAsync();          // otherwise removed after the test
+        long rebootId = await cluster.IncrementRebootIdAsync(added);
+        await cluster.RemoveServerAsync(added);                         // stops it, and waits until it is FAILED
+        #endregion
+
+        Assert.True(rebootId > 1);
+        Assert.DoesNotContain(await cluster.GetRegistrationsAsync(), server => server.Id == added.Id);
+    }
+
+    [Fact]
+    public async Task A_server_in_maintenance_gets_other_options()
+    {
+        #region docs/servers/cluster.md
+        ArangoServer server = cluster.DbServers[0];
+        await using (await cluster.StartMaintenanceAsync(server))       // the supervision does not replace it meanwhile
+        {
+            await cluster.RestartWithAsync(server, StartupOptions.None.With("http.keep-alive-timeout", "17"));
+        }
+
+        await cluster.SetLogLevelAsync("requests", ArangoLogLevel.Debug, server);
+        #endregion
+
+        Assert.Contains("--http.keep-alive-timeout=17", server.Instance.Plan.Arguments);
+        Assert.Equal("DEBUG", (string?)(await server.GetAsync("/_admin/log/level"))["requests"]);
+    }
+
+    [Fact]
+    public async Task The_agency_names_its_leader_and_reserves_ids()
+    {
+        #region docs/servers/agency.md
+        ArangoServer leader = await agency.WaitForLeaderAsync();
+        AgentConfig config = await agency.GetConfigAsync(leader);
+        long firstId = await agency.ReserveIdsAsync(10);
+
+        await agency.ConfigureAsync(gracePeriod: TimeSpan.FromMinutes(1));      // undone after the test
+        #endregion
+
+        Assert.True(config.Term > 0);
+        Assert.True(await agency.ReserveIdsAsync() >= firstId + 10);
+        Assert.Equal(60, (double?)(await leader.GetAsync("/_api/agency/config"))["configuration"]!["supervision grace period"]);
+    }
+
     private async Task DeleteAsync(string path) => await cluster.Coordinators[0].SendAsync(HttpMethod.Delete, path);
 
     /// <summary>Ends a loop that is otherwise endless, at its first line.</summary>

@@ -11,10 +11,17 @@ namespace Armadillo.Testing.ArangoDb.Shards;
 /// <param name="dbServers">The database servers.</param>
 internal sealed class PendingFailovers(JsonNode? target, JsonNode? health, IReadOnlyList<ArangoServer> dbServers)
 {
-    /// <summary>Returns whether a queued job will replace a server of the shard. Without a spare server, no job can.</summary>
+    /// <summary>Returns whether a FAILED server is about to leave the shard. Without a spare server, it stays.</summary>
     public bool Affect(Shard shard)
     {
         var replicas = shard.Followers.Prepend(shard.Leader).OfType<ArangoServer>().ToList();
+        var isReplaced = replicas.Count(IsAvailable) >= shard.ReplicationFactor;
+        if (isReplaced && shard.Followers.Any(server => HasStatus(server, "FAILED")))
+        {
+            // A later job removes the surplus follower, which counts as in sync until it misses a write.
+            return true;
+        }
+
         var jobs = (target?["ToDo"] as JsonObject ?? []).Select(job => job.Value).OfType<JsonObject>();
         var failedCount = replicas.Count(server => HasStatus(server, "FAILED") && jobs.Any(job => Replaces(job, server, shard)));
         return failedCount > 0 && replicas.Exists(IsAvailable) && dbServers.Except(replicas).Count(IsAvailable) >= failedCount;

@@ -15,6 +15,9 @@ public sealed record Shard(string Name, string Collection, string Database, Aran
     /// <summary>Whether its collection uses <c>distributeShardsLike</c>, so that it moves with a shard of another one.</summary>
     internal bool IsDistributedLikeAnother { get; init; }
 
+    /// <summary>The number of copies that its collection asks for; null for a satellite collection.</summary>
+    internal int? ReplicationFactor { get; init; }
+
     /// <inheritdoc/>
     public override string ToString() =>
         $"{Database}/{Collection}/{Name} led by {Leader?.Name ?? "nobody"}, followers {JoinNames(Followers)}, in sync {JoinNames(InSyncServers)}";

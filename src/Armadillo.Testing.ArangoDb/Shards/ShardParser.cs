@@ -21,6 +21,7 @@ internal static class ShardParser
                 shard.Key, collectionEntry.Value?["name"]?.ToString() ?? collectionEntry.Key, databaseEntry.Key, Find(serverIds is [var leader, ..] ? leader : null), FindAll(serverIds.Skip(1)), FindAll(inSyncIds))
             {
                 IsDistributedLikeAnother = collectionEntry.Value?["distributeShardsLike"] is not null,
+                ReplicationFactor = ParseFactor(collectionEntry.Value?["replicationFactor"]),
             };
         return [.. shards];
 
@@ -29,6 +30,9 @@ internal static class ShardParser
     }
 
     private static IEnumerable<KeyValuePair<string, JsonNode?>> GetMembers(JsonNode? node) => node as JsonObject ?? [];
+
+    private static int? ParseFactor(JsonNode? node) =>
+        node is JsonValue value && value.TryGetValue(out int factor) && factor > 0 ? factor : null;
 
     private static IReadOnlyList<string> ParseIds(JsonNode? servers) => [.. (servers as JsonArray ?? []).Select(id => id?.ToString() ?? "")];
 }

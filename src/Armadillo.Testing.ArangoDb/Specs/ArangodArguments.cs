@@ -50,6 +50,7 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
     ];
 
     /// <summary>Divides memory by role: in a cluster 8 % to all agents together, 69 % to database servers, 23 % to coordinators.</summary>
+    /// <remarks>No default, because the variable also lowers <c>query.memory-limit</c>. Source: the manual of 3.12.</remarks>
     private string GetMemoryShare(ArangoRole role, long total)
     {
         var share = role switch

@@ -46,7 +46,7 @@ public sealed partial class ArangoCluster
                 var shards = ShardParser.Parse(values![0], values[1], Servers, database, collection);
                 if (shards.FirstOrDefault(new PendingFailovers(values[2], values[3], DbServers).Affect) is { } failingShard)
                 {
-                    return $"a failover is queued for {failingShard}";
+                    return $"the supervision has yet to remove a FAILED server from {failingShard}";
                 }
 
                 return shards.Count == 0 ? "there is no such shard"

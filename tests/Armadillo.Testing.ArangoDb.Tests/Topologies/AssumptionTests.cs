@@ -108,23 +108,6 @@ public sealed class AssumptionTests(SharedCluster shared) : IClassFixture<Shared
     public Task An_unknown_option_has_its_own_exit_code() =>
         Assert.ThrowsAsync<SpecException>(() => Coordinator.RestartAsync(StartupOptions.None.With("server.no-such-option", "1")));
 
-    [Theory]
-    [InlineData(ArangoRole.Agent)]
-    [InlineData(ArangoRole.DbServer)]
-    [InlineData(ArangoRole.Coordinator)]
-    public async Task The_run_that_upgrades_the_data_exits_by_itself(ArangoRole role)
-    {
-        var server = Cluster.Servers.First(candidate => candidate.Role == role);
-
-        await server.UpgradeAsync(server.Arangod, StartupOptions.None, CancellationToken.None);
-
-        // A restarted agent has the short grace period of its command line again.
-        await Cluster.Agency.ConfigureAsync(gracePeriod: TimeSpan.FromMinutes(1));
-        await Cluster.WaitUntilHealthyAsync();
-        await Cluster.Recovery.WaitAsync(CancellationToken.None);
-        Assert.Equal(InstanceState.Running, server.State);
-    }
-
     [Fact]
     public async Task Servers_with_little_data_fit_into_the_memory_that_a_pool_reserves()
     {

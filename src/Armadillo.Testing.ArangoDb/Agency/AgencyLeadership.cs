@@ -27,7 +27,7 @@ internal sealed class AgencyLeadership(Topology topology, IReadOnlyList<ArangoSe
             {
                 var (currentLeader, detail) = await FindLeaderAsync(token).ConfigureAwait(false);
                 leader = currentLeader;
-                return (currentLeader is not null, $"{detail} (leaderId and lastAcked in /_api/agency/config)");
+                return currentLeader is null ? (false, $"{detail} (leaderId and lastAcked in /_api/agency/config)") : (true, detail);
             });
         await topology.WaitAsync(condition, timeout ?? LeaderTimeout, cancellationToken).ConfigureAwait(false);
         return leader!;

@@ -162,12 +162,9 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     {
         #region docs/servers/cluster.md
         ArangoServer server = cluster.DbServers[0];
-        await using (await cluster.StartMaintenanceAsync(server))       // the supervision does not replace it meanwhile
-        {
-            await cluster.RestartWithAsync(server, StartupOptions.None.With("http.keep-alive-timeout", "17"));
-        }
-
-        await cluster.SetLogLevelAsync("requests", ArangoLogLevel.Debug, server);
+        await using var maintenance = await cluster.StartMaintenanceAsync(server);      // the supervision does not replace it
+        await using var options = await cluster.RestartWithAsync(server, StartupOptions.None.With("http.keep-alive-timeout", "17"));
+        await using var level = await cluster.SetLogLevelAsync("requests", ArangoLogLevel.Debug, server);
         #endregion
 
         Assert.Contains("--http.keep-alive-timeout=17", server.Instance.Plan.Arguments);

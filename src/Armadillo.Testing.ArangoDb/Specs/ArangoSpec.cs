@@ -225,6 +225,11 @@ public abstract record ArangoSpec : ITopologySpec
         get
         {
             List<string> names = _resetData is null ? [] : [nameof(ResetData)];
+            if (this is ClusterSpec { IsFastElectionsAssigned: true })
+            {
+                names.Add(nameof(ClusterSpec.FastElections));
+            }
+
             return _isListingAssigned ? [.. names, nameof(AllowListingDatabases)] : names;
         }
     }
@@ -241,6 +246,7 @@ public abstract record ArangoSpec : ITopologySpec
         .AddArmadilloSection<AgencySpec>("ArangoDb:Agency")
         .AddArmadilloSection<ClusterSpec>("ArangoDb:Cluster")
         .AddArmadilloDefault(level: 2, "ArangoDb:AllowListingDatabases", "true")
+        .AddArmadilloDefault(level: 2, "ArangoDb:Cluster:FastElections", "false")
         .AddArmadilloDefault(level: 2, "ArangoDb:ResetData", "true");
 
     internal abstract TopologySpec Build();

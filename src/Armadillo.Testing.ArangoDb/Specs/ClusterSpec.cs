@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Specs;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -27,7 +28,10 @@ public sealed record ClusterSpec : ArangoSpec
     /// Whether <see cref="FastFailover"/> also gives real agents election timeouts of 0.25 s and 1 s, instead of 1 s and 5 s. On a busy
     /// machine, they risk needless elections, each of which can delay FAILED by 55 s. Default: yes; no at level 2 of the defaults.
     /// </summary>
-    public bool FastElections { get; init; } = true;
+    public bool FastElections { get; init => (field, IsFastElectionsAssigned) = (value, true); } = true;
+
+    [field: FingerprintIgnore]
+    internal bool IsFastElectionsAssigned { get; private init; }
 
     /// <summary>
     /// Whether the connections to the servers can be disturbed (<see cref="TopologySpec.AllowLinkFaults"/>). Default: no.

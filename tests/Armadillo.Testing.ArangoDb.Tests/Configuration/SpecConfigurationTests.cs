@@ -137,6 +137,15 @@ public sealed class SpecConfigurationTests
         }
     }
 
+    [Fact]
+    public void Level_2_turns_fast_elections_off_unless_the_code_asks_for_them()
+    {
+        using var services = Build(("Defaults", "2"));
+
+        Assert.False(((ClusterSpec)SystemSettings.ApplyToServer(services, new ClusterSpec())).FastElections);
+        Assert.True(((ClusterSpec)SystemSettings.ApplyToServer(services, new ClusterSpec { FastElections = true })).FastElections);
+    }
+
     private static ServiceProvider Build(params (string Key, string Value)[] keys) => Build(keys, []);
 
     private static ServiceProvider Build((string Key, string Value)[] keys, (string Name, string Value)[] variables, string testDirectory = "/no/such/directory") => new ServiceCollection()

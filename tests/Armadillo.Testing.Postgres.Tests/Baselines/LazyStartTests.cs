@@ -59,6 +59,22 @@ public sealed class LazyStartTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Later_classes_of_a_collection_keep_the_reset_before_its_teardown()
+    {
+        var collection = new SetUpScope(Tests.Run, parent: null, new("Orders", typeof(object)) { FixtureTypes = [typeof(First)] });
+        foreach (var testClass in (Type[])[typeof(First), typeof(Second)])
+        {
+            var scope = new SetUpScope(Tests.Run, collection, new(testClass.Name, testClass) { IsClass = true });
+            SetUpScope.Follow(() => scope);
+            await RunAsync(testClass, InsertAsync);
+            await RunAsync(testClass, InsertAsync);
+            scope.End();
+        }
+
+        Assert.Empty(_warnings);
+    }
+
+    [Fact]
     public async Task A_class_that_sends_a_request_beside_the_owner_is_named_and_gets_the_reset_from_then_on()
     {
         await new ClassSeries<Shop>(Tests, "Owner").SetUpAsync(() => _address.Value);

@@ -56,7 +56,7 @@ internal sealed class StartedFixtures(AssemblyRun run)
         {
             start.HasMetOthers = true;
             var isOfSameClass = start.Class == testClass && start.HasOwnerEnded;
-            var isLeftOver = start is { IsRepeated: false, HasOutlivedScopes: true } && !hasServers;
+            var isLeftOver = start is { IsRepeated: false, HasOwnerEnded: true } && !hasServers && !start.MayBeDisposedDuring(scope);
             if ((isOfSameClass || isLeftOver || start.Users.ContainsKey(testClass)) && !OffersResource(start.Fixture, testClass))
             {
                 fixtures.Add(start.Fixture);
@@ -112,9 +112,6 @@ internal sealed class StartedFixtures(AssemblyRun run)
 
         public bool HasOwnerEnded => test?.Leases.HasEnded ?? scope!.SetUp.Phase == SetUpPhase.Ended;
 
-        /// <summary>Whether no teardown is left that could dispose the fixture during the test of another class.</summary>
-        public bool HasOutlivedScopes => HasOwnerEnded && scope?.HasPendingTearDown is not true;
-
         public bool IsReset
         {
             get
@@ -130,5 +127,7 @@ internal sealed class StartedFixtures(AssemblyRun run)
                 }
             }
         }
+
+        public bool MayBeDisposedDuring(SetUpScope? other) => scope?.MayTearDownDuring(other) is true;
     }
 }

@@ -80,10 +80,6 @@ public sealed class SetUpScope
 
     internal bool IsWholeRun => _description.IsWholeRun;
 
-    /// <summary>Whether its teardown, or that of a scope around it, may still run before the last test of the run has ended.</summary>
-    internal bool HasPendingTearDown =>
-        !IsWholeRun && ((SetUp.Phase != SetUpPhase.Ended && (IsClass || _description.HasCode)) || _parent?.HasPendingTearDown is true);
-
     /// <summary>The fixtures whose addresses its code, or that of a scope around it, may have stored.</summary>
     internal IEnumerable<ITopologyFixture> KnownFixtures => _used.Keys.Concat(OuterFixtures);
 
@@ -204,6 +200,18 @@ public sealed class SetUpScope
         LibraryWork.Enter();
         return workAsync();
     });
+
+    /// <summary>Returns whether its teardown, or that of a scope around it, may still run during the tests of another scope.</summary>
+    internal bool MayTearDownDuring(SetUpScope? other)
+    {
+        if (IsWholeRun || other?.SetUp.Chain.Contains(SetUp) is true)
+        {
+            return false;
+        }
+
+        var isPending = SetUp.Phase != SetUpPhase.Ended && (IsClass || _description.HasCode);
+        return isPending || _parent?.MayTearDownDuring(other) is true;
+    }
 
     /// <summary>Returns whether the framework creates a fixture of this type for the scope.</summary>
     internal bool Declares(Type fixtureType) => _description.FixtureTypes.Contains(fixtureType);

@@ -71,7 +71,21 @@ public sealed class LazyStartTests : IAsyncLifetime
             scope.End();
         }
 
-        Assert.Empty(_warnings);
+        await Tests.Fixture.DisposeAsync();
+        Assert.Contains(Line, Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Other_classes_keep_the_seed_of_the_set_up_that_has_started_the_fixture()
+    {
+        var owner = new ClassSeries<Shop>(Tests, "Owner");
+        await owner.SetUpAsync(InsertAsync);
+        await owner.EndAsync();
+
+        await RunAsync(typeof(Second), () => Assert.ThrowsAsync<PostgresException>(InsertAsync));
+        await RunAsync(typeof(Second), () => Assert.ThrowsAsync<PostgresException>(InsertAsync));
+
+        Assert.Contains(Line, Assert.Single(_warnings), StringComparison.Ordinal);
     }
 
     [Fact]

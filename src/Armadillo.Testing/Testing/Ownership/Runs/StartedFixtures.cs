@@ -21,7 +21,13 @@ internal sealed class StartedFixtures(AssemblyRun run)
         }
     }
 
-    public void Remove(ITopologyFixture fixture) => _starts.TryRemove(fixture, out _);
+    public void Remove(ITopologyFixture fixture)
+    {
+        if (_starts.TryRemove(fixture, out var start) && start is { HasOutlivedOwner: true, IsRepeated: false })
+        {
+            WarnOfSavedAddress(start);
+        }
+    }
 
     /// <summary>Notes that the calling code has sent a request to a topology.</summary>
     /// <returns>The calling test; null for none.</returns>
@@ -57,7 +63,14 @@ internal sealed class StartedFixtures(AssemblyRun run)
             start.HasMetOthers = true;
             var isOfSameClass = start.Class == testClass && start.HasOwnerEnded;
             var isLeftOver = start is { IsRepeated: false, HasOwnerEnded: true } && !hasServers && !start.MayBeDisposedDuring(scope);
-            if ((isOfSameClass || isLeftOver || start.Users.ContainsKey(testClass)) && !OffersResource(start.Fixture, testClass))
+            var mayUse = isOfSameClass || isLeftOver || start.Users.ContainsKey(testClass);
+            if (!mayUse || OffersResource(start.Fixture, testClass))
+            {
+                continue;
+            }
+
+            start.HasOutlivedOwner |= isLeftOver;
+            if (!start.HasSeed)
             {
                 fixtures.Add(start.Fixture);
             }
@@ -71,8 +84,7 @@ internal sealed class StartedFixtures(AssemblyRun run)
     {
         foreach (var start in ListUndeclared(scope: null).Where(start => start is { HasMetOthers: true, IsRepeated: false }))
         {
-            Warn(start, $"it has outlived its owner in {start.Class.Name}, and tests that use a saved address may miss the reset. "
-                + "If no other test needs it, dispose it.");
+            WarnOfSavedAddress(start);
         }
     }
 
@@ -87,6 +99,11 @@ internal sealed class StartedFixtures(AssemblyRun run)
         where entry.Key.TestBed is { NeedsReplacement: false, UnusableReason: null, SharesData: false }
         where entry.Value.IsReset
         select entry.Value;
+
+    private void WarnOfSavedAddress(Start start) => Warn(
+        start,
+        $"it has outlived its owner in {start.Class.Name}, and tests that use a saved address may miss the reset. "
+            + "If no other test needs it, dispose it.");
 
     private void Warn(Start start, string problem)
     {
@@ -109,6 +126,13 @@ internal sealed class StartedFixtures(AssemblyRun run)
 
         /// <summary>Whether a test or set-up that does not own the fixture has begun while the servers ran.</summary>
         public bool HasMetOthers { get; set; }
+
+        /// <summary>Whether code without a fixture of its own has begun after the owner had ended.</summary>
+        public bool HasOutlivedOwner { get; set; }
+
+        /// <summary>Whether the set-up that has started it has written data, which a reset for another class would remove.</summary>
+        public bool HasSeed =>
+            test is null && fixture.TestBed is { } testBed && scope!.SetUp.Servers.Find(testBed) is { HasProvenWrites: true };
 
         public bool HasOwnerEnded => test?.Leases.HasEnded ?? scope!.SetUp.Phase == SetUpPhase.Ended;
 

@@ -36,7 +36,8 @@ internal static class IneffectiveSettings
 
         if (spec.Clients.UnixSockets && !throughLink.UnixSockets)
         {
-            yield return $"{nameof(spec.UnixSockets)} has no effect on a TestDatabase, because link faults and failure points need TCP";
+            yield return $"{nameof(spec.UnixSockets)} has no effect on a TestDatabase, because link faults and failure points need TCP. "
+                + "A server's HttpClient uses the socket, and so bypasses them";
         }
     }
 

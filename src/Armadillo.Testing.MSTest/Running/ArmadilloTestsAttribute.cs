@@ -14,5 +14,9 @@ public sealed class ArmadilloTestsAttribute : Attribute
     public Type? Services { get; set; }
 
     /// <summary>The runs of all test assemblies. MSTest adds what is written to the console to the output of the test that caused it.</summary>
-    internal static AssemblyRuns Runs { get; } = new(Console.WriteLine, static assembly => assembly.GetCustomAttribute<ArmadilloTestsAttribute>()?.Services);
+    internal static AssemblyRuns Runs { get; } =
+        new(Console.WriteLine, static assembly => assembly.GetCustomAttribute<ArmadilloTestsAttribute>()?.Services)
+        {
+            IsSequential = static assembly => !assembly.IsDefined(typeof(ParallelizeAttribute)),
+        };
 }

@@ -59,6 +59,7 @@ public sealed class OverlapTests : IAsyncLifetime
     [Fact]
     public async Task A_test_waits_for_set_ups_that_know_the_address_so_that_only_its_own_item_fails_it()
     {
+        Tests.Fixture.Settings["TimeoutMultiplier"] = "100";
         var group = await CreateGroupAsync();
         var (first, second) = (BeginClass(group, SetUpAccess.SetUpOnly), BeginClass(group, SetUpAccess.WholeClass));
 
@@ -76,7 +77,6 @@ public sealed class OverlapTests : IAsyncLifetime
     [InlineData(SetUpAccess.SetUpOnly)]
     public async Task A_set_up_that_has_no_turn_or_waits_for_a_test_keeps_its_items(SetUpAccess access)
     {
-        Tests.Fixture.Settings["Tests:IdleTimeout"] = "1s";
         var scope = BeginClass(await CreateGroupAsync(), access);
 
         await RunTestUntilAsync(DuringTestAsync(() => CreateAsync(Database, "collection", "rates")));
@@ -88,7 +88,7 @@ public sealed class OverlapTests : IAsyncLifetime
     [Fact]
     public async Task A_set_up_that_has_its_turn_can_capture_the_baseline()
     {
-        Tests.Fixture.Settings["Tests:IdleTimeout"] = "1h";
+        Tests.Fixture.Settings["TimeoutMultiplier"] = "100";
         var scope = BeginClass(await CreateGroupAsync(), SetUpAccess.SetUpOnly);
         SetUpScope.Follow(() => scope);
 
@@ -97,6 +97,46 @@ public sealed class OverlapTests : IAsyncLifetime
         scope.EndSetUp();
 
         await AssertCollectionsAsync("rates");
+    }
+
+    [Fact]
+    public async Task A_reset_in_one_set_up_keeps_the_items_of_another()
+    {
+        await new ClassSeries<OneServer>(Tests, "Rates").SetUpAsync(async () =>
+        {
+            await Tests.Fixture.StartAsync();
+            await Database.CreateCollectionAsync("draft");
+            await Tests.Fixture.ResetAsync();
+            await Database.CreateCollectionAsync("rates");
+        });
+
+        await new ClassSeries<OneServer>(Tests, "Invoices").SetUpAsync(() => Tests.Fixture.ResetAsync());
+
+        await AssertCollectionsAsync("rates");
+    }
+
+    [Fact]
+    public async Task A_test_that_waits_for_a_set_up_does_not_hang()
+    {
+        var group = await CreateGroupAsync();
+
+        await RunTestUntilAsync(DuringTestAsync(async () =>
+        {
+            var scope = BeginClass(group, SetUpAccess.SetUpOnly);
+            await CreateAsync(Database, "collection", "rates");
+            scope.EndSetUp();
+        }));
+
+        await AssertCollectionsAsync("rates");
+    }
+
+    [Fact]
+    public async Task In_a_sequential_run_a_set_up_whose_end_is_not_reported_excuses_nothing()
+    {
+        Tests.Run.SetUps.AreSequential = true;
+        await new ClassSeries<OneServer>(Tests, "Plain").BeginSetUpAsync(() => Database.CreateCollectionAsync("rates"));
+
+        await AssertLeftoverFailsAsync();
     }
 
     private static async Task CreateAsync(TestDatabase database, string kind, string name)

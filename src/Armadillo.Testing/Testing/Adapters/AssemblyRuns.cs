@@ -13,6 +13,9 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
 {
     private readonly ConcurrentDictionary<Assembly, Lazy<AssemblyRun>> _runs = new();
 
+    /// <summary>Reads from an assembly whether its classes run one at a time. Default: they may run in parallel.</summary>
+    public Func<Assembly, bool>? IsSequential { get; init; }
+
     /// <summary>Whether the framework says which class is running, so that no stack is needed for that.</summary>
     internal bool NamesClasses { get; private set; }
 
@@ -61,6 +64,7 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
     {
         var run = new AssemblyRun(writeProgress, getServicesType(assembly)) { CanSweepSuite = false, TestAssembly = assembly };
         run.SetUps.AreCreatedOnDemand = true;
+        run.SetUps.AreSequential = IsSequential?.Invoke(assembly) is true;
         EarlyFixtures.MoveTo(run);
         return run;
     }

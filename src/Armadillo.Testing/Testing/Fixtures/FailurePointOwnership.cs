@@ -58,7 +58,7 @@ public static class FailurePointOwnership
     /// <summary>Lets the points at the requests to a fixture's servers follow the same rules.</summary>
     internal static void ApplyToRequestPoints(Topology topology) => topology.Parts.Host.RequestPoints.Owners = new Owners(topology);
 
-    /// <summary>Warns, once for a topology, if neither an adapter nor a requested reset clears the point that the caller sets.</summary>
+    /// <summary>Warns, once for a topology, if no adapter clears the point that the caller sets.</summary>
     internal static void WarnIfNothingClears(Topology topology)
     {
         if (ResourceOwner.Current is { IsFixture: true } || AssemblyRun.Current is not null || topology.Events.CurrentTest is not null)

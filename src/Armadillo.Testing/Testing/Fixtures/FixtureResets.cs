@@ -68,6 +68,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
             return;
         }
 
+        scope?.SetUp.Servers.LeftoverTurns.Leave(testBed);
         if (FindLease(testBed) is { } lease)
         {
             await resets.CaptureAsync(lease, cancellationToken).ConfigureAwait(false);
@@ -110,6 +111,8 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
 
         if (access.AcquireLease(testBed) is not { } lease)
         {
+            scope?.SetUp.Servers.LeftoverTurns.Leave(testBed);
+            scope?.SetUp.Visit(testBed.Topology);
             await resets.ResetAsync(cancellationToken).ConfigureAwait(false);
             return;
         }
@@ -224,15 +227,8 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
         }
 
         access.Declarations.TryAddCaller();
-        var setUp = access.FindCallingScope()?.SetUp;
         await access.Host.StartAsync(needsOwnServers: true).WaitAsync(cancellationToken).ConfigureAwait(false);
         var testBed = access.GetTestBed();
-        if (setUp is not null)
-        {
-            // A capture or a reset needs exclusive access, and would wait for its own caller.
-            await setUp.Servers.LeftoverTurns.LeaveAsync(testBed).ConfigureAwait(false);
-        }
-
         return (testBed, LazyInitializer.EnsureInitialized(ref _resets, () => new RequestedResets(testBed, Name)));
     }
 }

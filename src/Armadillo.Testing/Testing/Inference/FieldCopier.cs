@@ -31,8 +31,8 @@ internal sealed class FieldCopier : PreparationRecorder
         var mayDispose = CustomDisposal.IsImplementedBy(fixture.GetType());
         var copies = mutated.ConvertAll(state => state.PrepareCopy(mustShare, mayDispose));
         var ownCollections = before.Where(state => !assigned.Contains(state.Field)).Select(state => state.Field.GetValue(fixture))
-            .Where(value => IsEmptyCollection(value) && value is not Array).ToHashSet(ReferenceEqualityComparer.Instance);
-        var canAssign = mustShare || !values.Values.Any(value => IsTiedToFixture(Fingerprint.OfPart(fixture, value)));
+            .Where(value => IsEmptyCollection(value) && value is not Array).OfType<object>().ToList();
+        var canAssign = mustShare || !values.Values.Any(IsTiedToFixture);
         return other =>
         {
             if (!canAssign || !copies.TrueForAll(copy => copy.CanApply(other)))
@@ -50,9 +50,8 @@ internal sealed class FieldCopier : PreparationRecorder
         };
 
         // A fake that writes to the first fixture would leave the other fixture's list of calls empty.
-        bool IsTiedToFixture(Fingerprint content) => content.RefersToOwner
-            || content.Parts.Any(part => ownCollections.Contains(part.Value))
-            || (mayDispose && HasDisposablePart(content));
+        bool IsTiedToFixture(object? value) => ownCollections.Prepend(fixture).Any(owner => Fingerprint.OfPart(owner, value).RefersToOwner)
+            || (mayDispose && HasDisposablePart(Fingerprint.OfPart(fixture, value)));
     }
 
     /// <summary>Returns all fields except those of this library's base class, which hold the state of the fixture itself.</summary>

@@ -82,7 +82,7 @@ internal static class AssemblyAttributeCheck
     /// <summary>Says that a failure point outlasts its test; null when an adapter clears it.</summary>
     public static string? DescribeLastingFailurePoint() => FindTestAssemblies().Any(HasAdapter)
         ? null
-        : $"a failure point reaches the next test unless you dispose it, because {NoAdapter}";
+        : $"a failure point reaches the next test unless you dispose it or call ResetAsync, because {NoAdapter}";
 
     private static bool HasAdapter(Assembly assembly) => HasLateRun(assembly)
         || assembly.GetCustomAttributesData().Any(data => data.AttributeType.Name is AdapterAttribute or "ArmadilloTestsAttribute");

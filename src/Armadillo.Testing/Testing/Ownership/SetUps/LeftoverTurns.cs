@@ -7,38 +7,47 @@ namespace Armadillo.Testing.Ownership;
 /// Holds back the tests that are checked for leftovers while a set-up runs on servers without a reset. The access is shared, because other
 /// set-ups and tests with isolated resources remove nothing.
 /// </summary>
-/// <param name="holder">Identifies the set-up in the queue.</param>
-/// <param name="queue">Ends a wait that would be a deadlock.</param>
-internal sealed class LeftoverTurns(object holder, LeaseQueue queue)
+/// <remarks>
+/// Both the wait and the turn are limited, because either side may be waiting for the other through a lock of the user. A set-up without a
+/// turn still keeps its items, as a visitor of the topology.
+/// </remarks>
+internal sealed class LeftoverTurns
 {
-    private readonly ConcurrentDictionary<TestBed, StallWatch> _entered = [];
+    private static readonly TimeSpan _limit = TimeSpan.FromSeconds(2);
 
-    /// <summary>Waits for the running test. A set-up that gets no turn, or stalls, goes on as a visitor of the topology.</summary>
-    public async Task EnterAsync(TestBed testBed)
+    private readonly ConcurrentDictionary<TestBed, ITimer> _turns = [];
+
+    public async Task TryEnterAsync(TestBed testBed)
     {
-        if (_entered.ContainsKey(testBed))
+        if (_turns.ContainsKey(testBed))
         {
             return;
         }
 
-        var hasEntered = await queue.TryEnterAsync(
-            holder, testBed.Access, canYield: true, token => testBed.Access.EnterAsync(isShared: true, token), CancellationToken.None)
-            .ConfigureAwait(false);
-        if (hasEntered)
+        var time = testBed.Topology.Parts.Services.Time;
+        var limit = _limit * testBed.Topology.TimeoutMultiplier;
+        using var wait = new CancellationTokenSource(limit, time);
+        try
         {
-            _entered[testBed] = new StallWatch(testBed, _ => LeaveAsync(testBed));
+            await testBed.Access.EnterAsync(isShared: true, wait.Token).ConfigureAwait(false);
         }
+        catch (OperationCanceledException)
+        {
+            return;
+        }
+
+        var timer = _turns[testBed] = time.CreateTimer(_ => Leave(testBed), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        timer.Change(limit, Timeout.InfiniteTimeSpan);
     }
 
-    public async Task LeaveAsync(TestBed testBed)
+    public void Leave(TestBed testBed)
     {
-        if (_entered.TryRemove(testBed, out var watch))
+        if (_turns.TryRemove(testBed, out var timer))
         {
-            await watch.DisposeAsync().ConfigureAwait(false);
-            queue.Forget(holder, testBed.Access);
-            testBed.Leave();
+            timer.Dispose();
+            testBed.Access.Leave();
         }
     }
 
-    public Task LeaveAllAsync() => Task.WhenAll(_entered.Keys.Select(LeaveAsync));
+    public void LeaveAll() => _turns.Keys.ToList().ForEach(Leave);
 }

@@ -15,6 +15,9 @@ internal sealed class RunSetUps(AssemblyRun run)
     /// <summary>Whether the adapter leaves it to the run to create the scopes of classes.</summary>
     public bool AreCreatedOnDemand { get; set; }
 
+    /// <summary>Whether the test assembly runs one class at a time, unless its runner overrides that.</summary>
+    public bool AreSequential { get; set; }
+
     /// <summary>Whether a set-up for all tests exists, or might without the adapter's knowledge.</summary>
     public bool MayHaveRunSetUp
     {

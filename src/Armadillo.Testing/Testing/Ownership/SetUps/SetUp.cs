@@ -77,6 +77,12 @@ internal sealed class SetUp
     /// <summary>Keeps the leftover check away from what appears on a topology until the running set-up or teardown ends.</summary>
     public void Visit(Topology topology)
     {
+        if (Run.SetUps.AreSequential && topology.Events.CurrentTest is null)
+        {
+            // No test can overlap, and MSTest does not report the end of every set-up.
+            return;
+        }
+
         var phase = Phase;
         if (phase is SetUpPhase.SettingUp or SetUpPhase.TearingDown)
         {

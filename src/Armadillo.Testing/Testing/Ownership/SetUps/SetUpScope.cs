@@ -324,7 +324,7 @@ public sealed class SetUpScope
             .Where(testBed => !testBed.IsDisposed && Leftovers.AreChecked(testBed)).OrderBy(testBed => testBed.Order).ToList();
         foreach (var testBed in testBeds.FindAll(testBed => Access != SetUpAccess.None && !SetUpData.Of(testBed).IsReset(testBed)))
         {
-            await SetUp.Servers.LeftoverTurns.EnterAsync(testBed).ConfigureAwait(false);
+            await SetUp.Servers.LeftoverTurns.TryEnterAsync(testBed).ConfigureAwait(false);
         }
 
         testBeds.ForEach(testBed => SetUp.Visit(testBed.Topology));

@@ -14,7 +14,6 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     private readonly SemaphoreSlim _turn = new(1);
     private readonly ConcurrentDictionary<TestBed, SetUpLease> _leases = [];
     private readonly SetUpHolds _holds = new(queue);
-    private LeftoverTurns? _leftoverTurns;
     private volatile SetUpAccess _access;
 
     public SetUpAccess Access
@@ -34,7 +33,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
 
     public SetUpHolds Holds => _holds;
 
-    public LeftoverTurns LeftoverTurns => LazyInitializer.EnsureInitialized(ref _leftoverTurns, () => new LeftoverTurns(_holds, queue));
+    public LeftoverTurns LeftoverTurns { get; } = new();
 
     public bool HasLeases => !_leases.IsEmpty;
 
@@ -329,7 +328,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
 
     private async Task CloseAsync(bool keepsServers)
     {
-        await LeftoverTurns.LeaveAllAsync().ConfigureAwait(false);
+        LeftoverTurns.LeaveAll();
         await SaveAllAsync().ConfigureAwait(false);
         foreach (var lease in _leases.Values)
         {

@@ -65,7 +65,10 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
     {
         var items = await FindAsync(cancellationToken).ConfigureAwait(false);
         var visitors = _listVisitors();
-        if (!lease.HasTest || visitors.Count == 0)
+
+        // A set-up that asks for a reset is a visitor itself.
+        var callerCount = lease.HasTest ? 0 : 1;
+        if (visitors.Count <= callerCount)
         {
             return items;
         }

@@ -17,6 +17,7 @@ public sealed class ArmadilloTestsAttribute : Attribute
     internal static AssemblyRuns Runs { get; } =
         new(Console.WriteLine, static assembly => assembly.GetCustomAttribute<ArmadilloTestsAttribute>()?.Services)
         {
-            IsSequential = static assembly => !assembly.IsDefined(typeof(ParallelizeAttribute)),
+            IsSequential = static type =>
+                !type.Assembly.IsDefined(typeof(ParallelizeAttribute)) || type.IsDefined(typeof(DoNotParallelizeAttribute)),
         };
 }

@@ -116,6 +116,21 @@ public sealed class OverlapTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_teardown_that_the_framework_does_not_announce_keeps_its_items()
+    {
+        var scope = new SetUpScope(Tests.Run, parent: null, new("Rates", typeof(string)) { IsClass = true }) { IsEndReported = false };
+        scope.EndSetUp();
+
+        await RunTestUntilAsync(DuringTestAsync(() =>
+        {
+            SetUpScope.Follow(() => scope);
+            return Database.CreateCollectionAsync("archive");
+        }));
+
+        await AssertCollectionsAsync("archive");
+    }
+
+    [Fact]
     public async Task A_test_that_waits_for_a_set_up_does_not_hang()
     {
         var group = await CreateGroupAsync();
@@ -133,7 +148,7 @@ public sealed class OverlapTests : IAsyncLifetime
     [Fact]
     public async Task In_a_sequential_run_a_set_up_whose_end_is_not_reported_excuses_nothing()
     {
-        Tests.Run.SetUps.AreSequential = true;
+        Tests.Run.SetUps.IsSequential = _ => true;
         await new ClassSeries<OneServer>(Tests, "Plain").BeginSetUpAsync(() => Database.CreateCollectionAsync("rates"));
 
         await AssertLeftoverFailsAsync();

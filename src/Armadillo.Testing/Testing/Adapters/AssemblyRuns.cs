@@ -13,8 +13,8 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
 {
     private readonly ConcurrentDictionary<Assembly, Lazy<AssemblyRun>> _runs = new();
 
-    /// <summary>Reads from an assembly whether its classes run one at a time. Default: they may run in parallel.</summary>
-    public Func<Assembly, bool>? IsSequential { get; init; }
+    /// <summary>Returns whether no other class runs beside a test class. Default: all may run in parallel.</summary>
+    public Func<Type, bool>? IsSequential { get; init; }
 
     /// <summary>Whether the framework says which class is running, so that no stack is needed for that.</summary>
     internal bool NamesClasses { get; private set; }
@@ -64,7 +64,7 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
     {
         var run = new AssemblyRun(writeProgress, getServicesType(assembly)) { CanSweepSuite = false, TestAssembly = assembly };
         run.SetUps.AreCreatedOnDemand = true;
-        run.SetUps.AreSequential = IsSequential?.Invoke(assembly) is true;
+        run.SetUps.IsSequential = IsSequential;
         EarlyFixtures.MoveTo(run);
         return run;
     }

@@ -260,6 +260,11 @@ internal sealed class FixtureAccess
     private void AcquireForSetUp(TestBed testBed, bool usesServers)
     {
         var scope = FindCallingScope();
+        if (scope is null && CurrentTest is null && SetUpScope.Current is { IsEndReported: false } unannounced)
+        {
+            unannounced.TryVisit(testBed.Topology);
+        }
+
         var wouldTakeServers = scope is not null && !IsPrivateTo(scope) && scope.SetUp.Servers.Find(testBed) is not { IsOpen: true };
         if (wouldTakeServers && Assumptions.FindInitialization() is not null)
         {

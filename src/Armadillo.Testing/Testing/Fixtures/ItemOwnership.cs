@@ -47,8 +47,7 @@ public static class ItemOwnership
         }
 
         var scope = HookBoundary.Get("find the class set-up that is calling", static () => SetUpScope.Current, fallback: null);
-        scope?.SetUp.Visit(topology);
-        return scope is { SetUp.IsRunningCode: true };
+        return scope?.TryVisit(topology) is true;
     }
 
     private static bool TryAddVisitor(Topology topology, TestLeases leases, string test)

@@ -13,9 +13,9 @@ namespace Armadillo.Testing.Ownership;
 /// </remarks>
 internal sealed class LeftoverTurns
 {
-    private static readonly TimeSpan _limit = TimeSpan.FromSeconds(2);
-
     private readonly ConcurrentDictionary<TestBed, ITimer> _turns = [];
+
+    public static TimeSpan GetLimit(Topology topology) => TimeSpan.FromSeconds(2) * topology.TimeoutMultiplier;
 
     public async Task TryEnterAsync(TestBed testBed)
     {
@@ -25,7 +25,7 @@ internal sealed class LeftoverTurns
         }
 
         var time = testBed.Topology.Parts.Services.Time;
-        var limit = _limit * testBed.Topology.TimeoutMultiplier;
+        var limit = GetLimit(testBed.Topology);
         using var wait = new CancellationTokenSource(limit, time);
         try
         {

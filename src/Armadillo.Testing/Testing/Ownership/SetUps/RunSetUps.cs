@@ -15,8 +15,8 @@ internal sealed class RunSetUps(AssemblyRun run)
     /// <summary>Whether the adapter leaves it to the run to create the scopes of classes.</summary>
     public bool AreCreatedOnDemand { get; set; }
 
-    /// <summary>Whether the test assembly runs one class at a time, unless its runner overrides that.</summary>
-    public bool AreSequential { get; set; }
+    /// <inheritdoc cref="AssemblyRuns.IsSequential"/>
+    public Func<Type, bool>? IsSequential { get; set; }
 
     /// <summary>Whether a set-up for all tests exists, or might without the adapter's knowledge.</summary>
     public bool MayHaveRunSetUp
@@ -28,7 +28,11 @@ internal sealed class RunSetUps(AssemblyRun run)
     public SetUp Create(SetUpDescription description, SetUp? parent)
     {
         MayHaveRunSetUp |= description.IsWholeRun;
-        var setUp = new SetUp(description.Name, parent, run) { Code = [.. description.Methods, .. description.HolderTypes] };
+        var setUp = new SetUp(description.Name, parent, run)
+        {
+            Code = [.. description.Methods, .. description.HolderTypes],
+            IsSequential = IsSequential?.Invoke(description.Type) is true,
+        };
         setUp.Observer = run.Observer.Observe(setUp, description);
         return setUp;
     }

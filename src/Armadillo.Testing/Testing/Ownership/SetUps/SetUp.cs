@@ -54,6 +54,9 @@ internal sealed class SetUp
     /// <summary>Its methods and the types of its fixtures, as the test framework has declared them.</summary>
     public HashSet<object> Code { get; init; } = [];
 
+    /// <summary>Whether no other class runs beside it, unless the runner overrides that.</summary>
+    public bool IsSequential { get; init; }
+
     /// <summary>Whether one of its tests has begun, which none does after a failed set-up.</summary>
     public bool HasBegunTest { get; set; }
 
@@ -77,7 +80,7 @@ internal sealed class SetUp
     /// <summary>Keeps the leftover check away from what appears on a topology until the running set-up or teardown ends.</summary>
     public void Visit(Topology topology)
     {
-        if (Run.SetUps.AreSequential && topology.Events.CurrentTest is null)
+        if (IsSequential && topology.Events.CurrentTest is null)
         {
             // No test can overlap, and MSTest does not report the end of every set-up.
             return;

@@ -213,6 +213,27 @@ public sealed class SetUpScope
         return isPending || _parent?.MayTearDownDuring(other) is true;
     }
 
+    /// <summary>Makes its code a visitor of a topology. The caller is not a test.</summary>
+    /// <returns>False for code that may be working for a test, such as an application that the set-up has started.</returns>
+    internal bool TryVisit(Topology topology)
+    {
+        if (SetUp.IsRunningCode)
+        {
+            SetUp.Visit(topology);
+            return true;
+        }
+
+        if (IsEndReported || SetUp.IsSequential || LibraryWork.IsCurrent || TestScope.HasStartedCaller)
+        {
+            return false;
+        }
+
+        // MSTest reports neither the beginning nor the end of a teardown.
+        var end = Deadline.After(LeftoverTurns.GetLimit(topology), topology.Parts.Services.Time);
+        topology.Parts.Use.Visitors.Add(new object(), $"the teardown of {SetUp.Name}", () => !end.HasPassed);
+        return true;
+    }
+
     /// <summary>Returns whether the framework creates a fixture of this type for the scope.</summary>
     internal bool Declares(Type fixtureType) => _description.FixtureTypes.Contains(fixtureType);
 

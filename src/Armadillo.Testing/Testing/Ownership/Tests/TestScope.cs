@@ -59,6 +59,9 @@ public sealed class TestScope
     /// <summary>The test that the calling code belongs to, in any run; null outside of tests.</summary>
     internal static TestScope? Running => Find(_current.Value?._assemblyRun);
 
+    /// <summary>Whether the calling code comes from a test, which may have ended.</summary>
+    internal static bool HasStartedCaller => _current.Value is not null;
+
     internal TestLeases Leases { get; }
 
     internal TestOnceCalls OnceCalls { get; }

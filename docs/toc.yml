@@ -45,6 +45,8 @@
       href: servers/systems.md
     - name: Your application
       href: servers/applications.md
+    - name: Which servers it uses
+      href: servers/application-connections.md
     - name: Application instances
       href: servers/application-instances.md
     - name: Recipes

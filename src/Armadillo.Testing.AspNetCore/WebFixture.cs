@@ -15,12 +15,20 @@ namespace Armadillo.Testing;
 /// </summary>
 /// <remarks>
 /// The application starts once: before the first test that needs it, or at its first use. Its connections are observed, so faults, failure
-/// points and sweeps need no attribute. A class fixture hands its servers to the next class, with the data of the startup. For the
-/// application too, see <see cref="ReuseApplicationAttribute"/>.
+/// points and sweeps need no attribute. Usually, one application serves the whole assembly. A class fixture starts an application for
+/// each class, which is slower, and which an application with static state does not survive.
 /// </remarks>
 /// <example>
 /// <code>
+/// [assembly: AssemblyWideFixture(typeof(Shop))]
+///
 /// public sealed class Shop() : WebFixture&lt;Program&gt;(new PostgresSpec { Name = "Shop" }, new RedisSpec { Name = "Cache" });
+///
+/// public sealed class OrderTests(Shop shop)
+/// {
+///     [Fact]
+///     public async Task There_is_no_order_yet() =&gt; Assert.Equal("[]", await shop.CreateClient().GetStringAsync("/orders"));
+/// }
 /// </code>
 /// </example>
 /// <typeparam name="TProgram">Any type in the assembly of the application, usually <c>Program</c>.</typeparam>
@@ -72,9 +80,12 @@ public abstract class WebFixture<TProgram> : WebFixtureBase<TProgram>
         get
         {
             _servers.Use();
+            NoteServicesUsed();
             return base.Services;
         }
     }
+
+    internal sealed override FixtureSettings FixtureSettings => _settings;
 
     private protected sealed override WrappedFixture Wrapped => _servers;
 
@@ -160,14 +171,10 @@ public abstract class WebFixture<TProgram> : WebFixtureBase<TProgram>
 
     private protected sealed override void OnConfigureClient(HttpClient client) => ConfigureClient(client);
 
-    private protected sealed override ApplicationConfiguration OnConfigureWebHost(IWebHostBuilder builder)
+    private protected sealed override void OnConfigureWebHost(IWebHostBuilder builder)
     {
-        var configuration = new ApplicationConfiguration(_settings, builder);
         ConfigureWebHost(builder);
-        configuration.AddFixtureSettings();
         builder.ConfigureLogging(logging => logging.AddTestOutput(this));
-        builder.ConfigureServices(services => services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter>(new RequestFilter(_servers))));
-        return configuration;
     }
 
     private protected sealed override IHost OnCreateHost(IHostBuilder builder) => CreateHost(builder);

@@ -73,10 +73,10 @@ public sealed partial class ArchitectureTests
     [InlineData("AddActivityListener", "HookBoundary StartupHook")]
     [InlineData("IObserver<", "HookBoundary")]
     [InlineData(": EventListener", "HttpClientCalls TracedRequests")]
-    [InlineData("FirstChanceException +=", "CopyExceptions DriverCommands")]
+    [InlineData("FirstChanceException +=", "CopyExceptions DriverCommands ThrownExceptions")]
     [InlineData("AssemblyLoad +=", "NpgsqlVersions")]
-    [InlineData(": IStartupFilter", "CaptureFilter RequestFilter")]
-    [InlineData(": ILoggerProvider", "TestOutputLogging")]
+    [InlineData(": IStartupFilter", "CaptureFilter FreePortFilter RequestFilter")]
+    [InlineData(": ILoggerProvider", "RecentLog TestOutputLogging")]
     public void Only_the_listed_files_hook_into_the_calls_of_the_user(string hook, string files) => Assert.Equal(
         files.Split(' '),
         Directory.GetDirectories(_sources).SelectMany(FindFiles)

@@ -3,11 +3,20 @@ using Armadillo.Testing.Protocols;
 namespace Armadillo.Testing.ArangoDb.Wire;
 
 /// <summary>Tells sweeps and failure points what the requests to ArangoDB mean: documents, queries, cursors and transactions.</summary>
-internal sealed class ArangoProtocol : HttpWireProtocol
+internal sealed class ArangoProtocol : HttpWireProtocol, IWireProtocol
 {
     private const int MaxTextLength = 2000;
 
     private readonly StreamTransactions _transactions = new();
+
+    /// <inheritdoc/>
+    ServerAddressing IWireProtocol.Addressing => new()
+    {
+        ProductName = "ArangoDB",
+        DefaultPort = 8529,
+        IsConnectionString = static keywords => (keywords.ContainsKey("Database") || keywords.ContainsKey("Realm"))
+            && keywords.GetValueOrDefault("Server", "").StartsWith("http", StringComparison.OrdinalIgnoreCase),
+    };
 
     protected override ProtocolRequest Describe(ProtocolRequest request, string? body)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.ForeignServers;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.Memory;
@@ -15,6 +16,7 @@ internal sealed class ApplicationConfiguration
 {
     private readonly FixtureSettings _settings;
     private readonly IWebHostBuilder _webHost;
+    private readonly ApplicationWatch _watch;
     private readonly HashSet<string> _fixtureKeys = new(StringComparer.OrdinalIgnoreCase);
     private readonly ConcurrentDictionary<string, string?> _testValues = new(StringComparer.OrdinalIgnoreCase);
 
@@ -23,12 +25,14 @@ internal sealed class ApplicationConfiguration
     private List<IConfigurationSource> _applicationSources = [];
     private volatile bool _isChecked;
     private volatile string? _refusal;
+    private volatile Func<IConfigurationRoot>? _getRoot;
 
     /// <summary>Must be created before test code configures the builder.</summary>
-    public ApplicationConfiguration(FixtureSettings settings, IWebHostBuilder webHost)
+    public ApplicationConfiguration(FixtureSettings settings, IWebHostBuilder webHost, ApplicationWatch watch)
     {
         _settings = settings;
         _webHost = webHost;
+        _watch = watch;
         webHost.ConfigureAppConfiguration((_, configuration) =>
         {
             _applicationSources = [.. configuration.Sources];
@@ -64,7 +68,8 @@ internal sealed class ApplicationConfiguration
         host.ConfigureAppConfiguration((context, configuration) =>
         {
             AddTestSources(configuration.Sources.Except(_applicationSources));
-            configuration.Add(new TopSource(this, () => (IConfigurationRoot)context.Configuration));
+            _getRoot = () => (IConfigurationRoot)context.Configuration;
+            configuration.Add(new TopSource(this, _getRoot));
         });
         host.ConfigureServices((context, _) =>
         {
@@ -73,6 +78,11 @@ internal sealed class ApplicationConfiguration
         });
         return EarlyConfiguration.Build(host, _webHost, StayOnTop);
     }
+
+    public IEnumerable<ConfiguredValue> ListValues() => _getRoot is null ? [] : Describe(_getRoot()).List();
+
+    /// <summary>Returns whether the fixture or a test has set a key.</summary>
+    public bool IsSetByTest(string key) => _fixtureKeys.Contains(key) || _testValues.ContainsKey(key) || HasSetting(key);
 
     public void ThrowIfRefused()
     {
@@ -98,9 +108,25 @@ internal sealed class ApplicationConfiguration
         return false;
     }
 
+    /// <summary>UseConfiguration copies a whole file into the settings, and that may be the application's own.</summary>
+    private static bool IsInFile(IConfigurationRoot configuration, string key, string value) =>
+        configuration.Providers.OfType<FileConfigurationProvider>().Any(file => file.TryGet(key, out var stored) && stored == value);
+
+    private ConfiguredValues Describe(IConfigurationRoot configuration) => new(configuration, (key, value) =>
+    {
+        if (_settings.IsKept(key))
+        {
+            return ValueOrigin.Allowed;
+        }
+
+        var isOfTest = value == _testValues.GetValueOrDefault(key) || (HasSetting(key) && value == _webHost.GetSetting(key));
+        return isOfTest && !IsInFile(configuration, key, value) ? ValueOrigin.Test : ValueOrigin.Application;
+    });
+
     /// <summary>The manager reports each new source before the application can read from it.</summary>
     private void StayOnTop(ConfigurationManager manager)
     {
+        _getRoot = () => manager;
         AddSource();
         ChangeToken.OnChange(((IConfiguration)manager).GetReloadToken, AddSource);
 
@@ -146,9 +172,7 @@ internal sealed class ApplicationConfiguration
             return IsConfigured(configuration, key);
         }
 
-        // UseConfiguration copies a whole file into the settings, and that may be the application's own.
-        return !string.IsNullOrWhiteSpace(replacement) && configuration.Providers.OfType<FileConfigurationProvider>()
-            .Any(file => file.TryGet(key, out var value) && value == replacement);
+        return !string.IsNullOrWhiteSpace(replacement) && IsInFile(configuration, key, replacement);
     }
 
     private void RefuseUnreplaced(IConfigurationRoot configuration)
@@ -193,6 +217,12 @@ internal sealed class ApplicationConfiguration
                 owner.RefuseUnreplaced(getRoot());
             }
 
+            // A read passes through every copy of this source until it finds a value.
+            if (getRoot().Providers.LastOrDefault(provider => provider is TopSource) == this)
+            {
+                owner._watch.CheckRead(() => owner.Describe(getRoot()).Find(key));
+            }
+
             return owner.TryGetReplacement(key, out value);
         }
 
@@ -203,6 +233,14 @@ internal sealed class ApplicationConfiguration
             {
                 owner._testValues[key] = value;
             }
+            else if (owner._fixtureKeys.Contains(key) && owner.TryGetReplacement(key, out var kept) && !Includes(kept ?? "", value ?? ""))
+            {
+                owner._watch.Warn(owner._settings.DescribeIgnoredChange(key));
+            }
         }
+
+        /// <summary>Returns whether a change only appends text that the fixture's value already ends with.</summary>
+        private static bool Includes(string kept, string changed) =>
+            changed.StartsWith(kept, StringComparison.Ordinal) && kept.EndsWith(changed[kept.Length..], StringComparison.Ordinal);
     }
 }

@@ -10,18 +10,24 @@ internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers
     public const string Section = "ConnectionStrings";
     private const string Prefix = Section + ":";
 
-    private ImmutableHashSet<string> _keptNames = [];
+    private ImmutableHashSet<string> _allowed = [];
     private volatile string[] _serverNames = [];
 
     /// <summary>The user's values, with their placeholders.</summary>
     public ConcurrentDictionary<string, string> Templates { get; } = new(StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>The addresses among the keys and addresses that the user allows.</summary>
+    public IEnumerable<string> AllowedAddresses =>
+        _allowed.Where(text => text.Split(':') is [_, .., var port] && ushort.TryParse(port, out _));
+
     public static bool IsConnectionString(string key) => key.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 
-    public void Keep(string name) => ImmutableInterlocked.Update(ref _keptNames, all => all.Add(name));
+    public void Keep(string name) => Allow(Prefix + name);
 
-    /// <summary>Returns whether the user keeps this connection string, or a section that contains it.</summary>
-    public bool IsKept(string key) => _keptNames.Any(name => $"{key}:".StartsWith($"{Prefix}{name}:", StringComparison.OrdinalIgnoreCase));
+    public void Allow(string keyOrAddress) => ImmutableInterlocked.Update(ref _allowed, all => all.Add(keyOrAddress));
+
+    /// <summary>Returns whether the user allows the value of this key, or of a section that contains the key.</summary>
+    public bool IsKept(string key) => _allowed.Any(section => $"{key}:".StartsWith($"{section}:", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Returns the connection strings of the running servers, and the user's values.</summary>
     public Dictionary<string, string> Resolve()
@@ -35,6 +41,13 @@ internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers
         }
 
         return values;
+    }
+
+    public string DescribeIgnoredChange(string key)
+    {
+        var template = Templates.ContainsKey(key) || !IsConnectionString(key) ? "…" : $"{{{key[Prefix.Length..]}:connectionString}};…";
+        return $"The application changes {key} before it calls Build. That change is ignored, because the value of {fixtureName} wins. "
+            + $"Put the whole value in the constructor of {fixtureName}: Settings[\"{key}\"] = \"{template}\";";
     }
 
     public string DescribeUnreplaced(IReadOnlyList<string> keys)

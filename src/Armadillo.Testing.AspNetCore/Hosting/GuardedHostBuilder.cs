@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 namespace Armadillo.Testing.AspNetCore.Hosting;
 
 /// <summary>The builder that <c>CreateHost</c> gets. It lets the fixture have the last word, and cleans up after a failed start.</summary>
-internal sealed class GuardedHostBuilder(IHostBuilder builder, ApplicationConfiguration configuration) : IHostBuilder
+internal sealed class GuardedHostBuilder(IHostBuilder builder, ApplicationConfiguration configuration, StartCheck check) : IHostBuilder
 {
     private readonly List<IHost> _hosts = [];
 
@@ -31,7 +31,7 @@ internal sealed class GuardedHostBuilder(IHostBuilder builder, ApplicationConfig
 
     public IHost Build()
     {
-        var host = configuration.Build(builder);
+        var host = check.Build(() => configuration.Build(builder));
         _hosts.Add(host);
         return host;
     }

@@ -13,9 +13,9 @@ internal sealed class RunningHosts
 
     /// <summary>Takes over a started host, and returns one that its factory may stop, too.</summary>
     /// <exception cref="ObjectDisposedException">The fixture has ended during the start. The host has been stopped.</exception>
-    public IHost Add(IHost started)
+    public IHost Add(IHost started, Action onStopped)
     {
-        var host = new StoppableHost(started);
+        var host = new StoppableHost(started, onStopped);
         lock (_hosts)
         {
             if (!_isStopped)
@@ -40,7 +40,7 @@ internal sealed class RunningHosts
     }
 
     /// <summary>Stops and disposes a host at the first request. Later requests wait for that.</summary>
-    private sealed class StoppableHost(IHost host) : IHost
+    private sealed class StoppableHost(IHost host, Action onStopped) : IHost
     {
         private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private int _isStopping;
@@ -66,6 +66,7 @@ internal sealed class RunningHosts
             }
             finally
             {
+                onStopped();
                 _stopped.SetResult();
             }
         }

@@ -7,7 +7,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Infrastructure;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Armadillo.Testing.AspNetCore.Hosting;
@@ -27,17 +26,19 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
 {
     /// <summary><c>StartServer</c> calls all hooks on its own thread, and passes no state between them.</summary>
     [ThreadStatic]
-    private static Launch? _launch;
+    private static ApplicationLaunch? _launch;
 
     private readonly ConcurrentDictionary<WebApplicationFactory<TProgram>, Lazy<IHost>> _derivedHosts = [];
     private readonly RunningHosts _hosts = new();
-    private volatile IHost? _ownHost;
+    private volatile ApplicationLaunch? _own;
 
     private protected WebFixtureBase()
     {
     }
 
     ITopologyFixture IFixtureWrapper.Wrapped => Wrapped;
+
+    internal abstract FixtureSettings FixtureSettings { get; }
 
     private protected abstract WrappedFixture Wrapped { get; }
 
@@ -58,8 +59,7 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
             return new OutsideCall();
         }
 
-        launch.HasBegun = true;
-        return OnCreateHostBuilder();
+        return launch.CreateBuilder(OnCreateHostBuilder);
     }
 
     /// <inheritdoc/>
@@ -72,7 +72,7 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
             throw new NotSupportedException("The obsolete WebHostBuilder is not supported. Use WebApplication or the generic host.");
         }
 
-        _launch!.Configuration = OnConfigureWebHost(builder);
+        _launch!.Configure(builder, OnConfigureWebHost);
     }
 
     /// <inheritdoc/>
@@ -84,14 +84,7 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
             return GetHost(call.Factory);
         }
 
-        var launch = _launch!;
-        launch.Host = _hosts.Add(new GuardedHostBuilder(builder, launch.Configuration!).Start(guarded =>
-        {
-            var host = OnCreateHost(guarded);
-            launch.OnStarted?.Invoke(host.Services.GetRequiredService<IConfiguration>());
-            return host;
-        }));
-        return launch.Host;
+        return _launch!.Start(builder, OnCreateHost, _hosts);
     }
 
     /// <inheritdoc/>
@@ -103,30 +96,38 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
 
     private protected abstract IHostBuilder? OnCreateHostBuilder();
 
-    private protected abstract ApplicationConfiguration OnConfigureWebHost(IWebHostBuilder builder);
+    private protected abstract void OnConfigureWebHost(IWebHostBuilder builder);
 
     private protected abstract IHost OnCreateHost(IHostBuilder builder);
 
     private protected abstract void OnConfigureClient(HttpClient client);
 
-    private protected IHostBuilder? CreateDefaultHostBuilder() => base.CreateHostBuilder();
+    private protected IHostBuilder? CreateDefaultHostBuilder() =>
+        HostBuilderMethod.TryCall(typeof(TProgram).Assembly, FixtureSettings) ?? base.CreateHostBuilder();
 
     private protected IHost CreateDefaultHost(IHostBuilder builder) => base.CreateHost(builder);
 
     private protected void ConfigureDefaultClient(HttpClient client) => base.ConfigureClient(client);
 
-    private protected void StartOwnApplication(Action<IConfiguration> onStarted) => _ownHost = Start(this, onStarted);
+    private protected void StartOwnApplication(Action<IConfiguration> onStarted) => _own = Start(this, onStarted);
+
+    private protected void NoteServicesUsed() => _own?.Watch.NoteServicesUsed();
 
     private protected Task StopApplicationsAsync() => _hosts.StopAsync();
 
-    private static IHost Start(WebApplicationFactory<TProgram> factory, Action<IConfiguration>? onStarted = null)
+    private ApplicationLaunch Start(WebApplicationFactory<TProgram> factory, Action<IConfiguration>? onStarted = null)
     {
         var outer = _launch;
-        _launch = new Launch { OnStarted = onStarted };
+        _launch = new ApplicationLaunch(Wrapped, FixtureSettings, typeof(TProgram), isCopy: factory != this) { OnStarted = onStarted };
         try
         {
             factory.StartServer();
-            return _launch.Host!;
+            return _launch;
+        }
+        catch
+        {
+            _launch.Watch.End();
+            throw;
         }
         finally
         {
@@ -146,18 +147,18 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
             return GetDerivedHost(factory);
         }
 
-        if (_ownHost is null)
+        if (_own is null)
         {
             throw new InvalidOperationException(
                 $"The application of {GetType().Name} is starting. Its services and clients are available in OnStartedAsync and in tests.");
         }
 
-        return _ownHost;
+        return _own.Host!;
     }
 
     private IHost GetDerivedHost(WebApplicationFactory<TProgram> factory)
     {
-        var host = _derivedHosts.GetOrAdd(factory, static key => new Lazy<IHost>(() => Start(key)));
+        var host = _derivedHosts.GetOrAdd(factory, key => new Lazy<IHost>(() => Start(key).Host!));
         try
         {
             return host.Value;
@@ -168,19 +169,6 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
             _derivedHosts.TryRemove(KeyValuePair.Create(factory, host));
             throw;
         }
-    }
-
-    /// <summary>A call of <c>StartServer</c> that really starts an application.</summary>
-    private sealed class Launch
-    {
-        /// <summary>Can still fail the start, because the factory does not have the host yet.</summary>
-        public Action<IConfiguration>? OnStarted { get; init; }
-
-        public bool HasBegun { get; set; }
-
-        public ApplicationConfiguration? Configuration { get; set; }
-
-        public IHost? Host { get; set; }
     }
 
     /// <summary>The factories of <c>WithWebHostBuilder</c> call the same hooks as the fixture. Only their callback differs.</summary>

@@ -17,6 +17,16 @@ public sealed class MariaDbProtocol : ICancellingProtocol
         SessionIdTags = ["db.connection_id"],
     };
 
+    /// <summary>SQL Server has no keyword <c>Port</c>, and 5432 is the port of PostgreSQL.</summary>
+    ServerAddressing IWireProtocol.Addressing => new()
+    {
+        ProductName = "MariaDB or MySQL",
+        DefaultPort = 3306,
+        Schemes = ["mysql", "mariadb"],
+        IsConnectionString = static keywords => keywords.ContainsKey("Server") && keywords.ContainsKey("Database")
+            && keywords.GetValueOrDefault("Port") is not (null or "5432"),
+    };
+
     /// <inheritdoc/>
     ServerError ICancellingProtocol.CancellationError { get; } =
         new MariaDbError("cancellation", 1317, "70100", static _ => "Query execution was interrupted") { IsCancellation = true };

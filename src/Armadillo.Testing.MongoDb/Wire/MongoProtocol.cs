@@ -21,6 +21,14 @@ public sealed class MongoProtocol : IWireProtocol
     };
 
     /// <inheritdoc/>
+    ServerAddressing IWireProtocol.Addressing => new()
+    {
+        ProductName = "MongoDB",
+        DefaultPort = 27017,
+        Schemes = ["mongodb", "mongodb+srv"],
+    };
+
+    /// <inheritdoc/>
     public ProtocolReader CreateReader() => new MongoReader(this);
 
     /// <summary>Returns the transaction of a session. It stays known after its commit, which a driver may repeat.</summary>

@@ -17,7 +17,18 @@ public sealed class PostgresProtocol : ICancellingProtocol
         PortTags = ["server.port", "net.peer.port"],
         SessionIdTags = ["db.npgsql.connection_id", "db.connection_id"],
         NeedsActivity = static (name, _) => !name.StartsWith("CONNECT ", StringComparison.Ordinal),
+        OpensConnection = static name => name.StartsWith("CONNECT ", StringComparison.Ordinal),
         Identify = static connection => connection is NpgsqlConnection open ? new DriverConnection(open.Port, open.ProcessID) : null,
+    };
+
+    /// <summary>Npgsql also accepts <c>Server</c>, but so do other drivers. The excluded ports are MySQL's and ClickHouse's.</summary>
+    ServerAddressing IWireProtocol.Addressing => new()
+    {
+        ProductName = "PostgreSQL",
+        DefaultPort = 5432,
+        Schemes = ["postgres", "postgresql"],
+        IsConnectionString = static keywords => keywords.ContainsKey("Host") && keywords.ContainsKey("Database")
+            && keywords.GetValueOrDefault("Port") is not ("3306" or "8123" or "8443" or "9000"),
     };
 
     /// <inheritdoc/>

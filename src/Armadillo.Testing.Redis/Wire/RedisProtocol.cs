@@ -8,6 +8,16 @@ public sealed class RedisProtocol : IWireProtocol
     /// <inheritdoc/>
     StatementRoles IWireProtocol.RolesWithoutDatabase => StatementRoles.Login | StatementRoles.Ping | StatementRoles.Subscription;
 
+    /// <summary>Only StackExchange.Redis has these options.</summary>
+    ServerAddressing IWireProtocol.Addressing => new()
+    {
+        ProductName = "Redis",
+        DefaultPort = 6379,
+        Schemes = ["redis", "rediss"],
+        IsConnectionString = static keywords => keywords.ContainsKey("abortConnect") || keywords.ContainsKey("defaultDatabase")
+            || keywords.ContainsKey("allowAdmin") || keywords.ContainsKey("syncTimeout"),
+    };
+
     internal PublishingScripts PublishingScripts { get; } = new();
 
     internal ScriptTexts Scripts { get; } = new();

@@ -119,7 +119,7 @@ internal sealed partial class ApplicationHost
 
     private void AddConfiguredPorts(IHost host)
     {
-        foreach (var setting in host.Services.GetRequiredService<IConfiguration>().AsEnumerable())
+        foreach (var setting in ConfigurationReads.ListAll(host.Services.GetRequiredService<IConfiguration>()))
         {
             foreach (Match match in PortInAddress().Matches(setting.Value ?? ""))
             {

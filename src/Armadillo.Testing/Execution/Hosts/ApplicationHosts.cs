@@ -54,6 +54,11 @@ internal static class ApplicationHosts
         HookBoundary.Run(Purpose, HostStartup.OnAddressRead);
     }
 
+    /// <summary>Returns whether the calling code, or the code that has built its application, has asked for a topology.</summary>
+    /// <param name="topology">Identifies the topology.</param>
+    public static bool IsUsedByCaller(object topology) =>
+        _topologiesInUse.Value?.Contains(topology) is true || ApplicationThreads.Current?.Uses(topology, ports: []) is true;
+
     private static void OnListener(DiagnosticListener listener)
     {
         if (listener.Name == HostingListener)

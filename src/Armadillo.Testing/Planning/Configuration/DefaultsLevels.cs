@@ -42,6 +42,9 @@ public static class DefaultsLevels
     internal static void AddTo(IServiceCollection services) => services
         .AddArmadilloSection<LevelSetting>("")
         .AddArmadilloDefault(level: 2, "Tests:AfterCrash", "FreshTopology")
+        .AddArmadilloDefault(level: 2, "Tests:FailOnEndedApplication", "true")
+        .AddArmadilloDefault(level: 2, "Tests:FailOnForeignServers", "true")
+        .AddArmadilloDefault(level: 2, "Tests:FreeKestrelPort", "true")
         .AddArmadilloDefault(level: 2, "Tests:Inference", "Off")
         .AddArmadilloDefault(level: 2, "Tests:InstancePerTest", "true")
         .AddArmadilloDefault(level: 2, "Tests:PoolSize", "16");

@@ -92,6 +92,24 @@ public sealed class TestOptions
     public bool FailOnAlerts { get; set; }
 
     /// <summary>
+    /// Whether the application of a <c>WebFixture</c> fails its start or the test when it uses another server of a product that the fixture
+    /// provides. Otherwise, the run shows a warning. Default: false; true at level 2.
+    /// </summary>
+    public bool FailOnForeignServers { get; set; }
+
+    /// <summary>
+    /// Whether the start of a <c>WebFixture</c> fails when the application's <c>Main</c> has ended. Otherwise, the run shows a warning.
+    /// Default: false; true at level 2.
+    /// </summary>
+    public bool FailOnEndedApplication { get; set; }
+
+    /// <summary>
+    /// Whether a <c>WebFixture</c> with <c>UseKestrel()</c> listens on a free port, unless test code sets a port. Default: false; true at
+    /// level 2.
+    /// </summary>
+    public bool FreeKestrelPort { get; set; }
+
+    /// <summary>
     /// Whether a test with exclusive access waits until the servers have finished their background work, for example until a cluster moves
     /// no shard and all replicas are in sync. Default: false.
     /// </summary>

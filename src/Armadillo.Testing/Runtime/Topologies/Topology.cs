@@ -30,6 +30,7 @@ public sealed class Topology : IAsyncDisposable
         _changes = new InstanceChanges(_parts);
         Activity = new TopologyActivity(this);
         _parts.Host.Recordings = new TopologyRecordings(this);
+        TopologyPorts.Add(this);
     }
 
     /// <summary>The name of the spec.</summary>

@@ -146,7 +146,7 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
     }
 
     private static HashSet<(string Key, string? Value)> ListSettings(IConfiguration configuration) =>
-        [.. configuration.AsEnumerable().Select(setting => (setting.Key, setting.Value))];
+        [.. ConfigurationReads.ListAll(configuration).Select(setting => (setting.Key, setting.Value))];
 
     private async Task<bool> TryCaptureAsync(CancellationToken cancellationToken)
     {

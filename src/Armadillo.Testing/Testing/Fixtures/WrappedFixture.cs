@@ -3,6 +3,7 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Configuration;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.ForeignServers;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Kits;
@@ -58,6 +59,13 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
     /// <summary>Replaces placeholders such as <c>{db:connectionString}</c> with the values for a client in the test process.</summary>
     /// <exception cref="SpecException">A placeholder names an unknown server or value.</exception>
     public string FillPlaceholders(string text) => Placeholders.FillForClient(text, ListServers());
+
+    /// <summary>Begins to check the connections of an application that is about to start.</summary>
+    /// <param name="application">Identifies the application across fixtures.</param>
+    /// <param name="isCopy">Whether the application runs beside the fixture's own.</param>
+    /// <param name="listValues">Lists the configuration of the application, and the allowed addresses.</param>
+    public ApplicationWatch Watch(Type application, bool isCopy, Func<IEnumerable<ConfiguredValue>> listValues) =>
+        new(Access.GetTestBed(), application, Access.Host.AssemblyRun?.ServerUses, listValues) { IsCopy = isCopy };
 
     /// <summary>
     /// Runs a request of the application, which lacks the execution context of its sender. The request sees the failure points of the test,

@@ -18,6 +18,9 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
     /// <summary>The page about the topology; null when nobody asked for one.</summary>
     public TopologyPage? Page { get; private set; }
 
+    /// <summary>Whether a test is using the topology.</summary>
+    public bool HasTests => !_tests.IsEmpty;
+
     /// <summary>Lets a writer watch the topology, and those that replace it, until it is disposed.</summary>
     public void Forward(ProgressWriter writer, Topology topology)
     {

@@ -30,6 +30,7 @@ internal static class TestSteps
         new FaultResults(lease),
         lease.ChangedRows.CompareServers,
         new FailureHint(lease),
+        new ForeignServerResults(lease),
         new Leftovers(lease),
         new LeaderState(lease),
         new BaselineReset(lease),

@@ -147,6 +147,10 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         () => _listeners.Exists(listener => listener is { Target.IsForTests: false, WasUsed: true } && listener.Target.Server == server))
         ?? false;
 
+    /// <summary>Returns whether a connection has ever used any link to an instance.</summary>
+    public bool WasUsed(string server) =>
+        _loop?.Invoke(() => _listeners.Exists(listener => listener.WasUsed && listener.Target.Server == server)) ?? false;
+
     /// <summary>Applies a fault. It affects all data that is sent after the returned task has completed.</summary>
     public Task ApplyAsync(LinkFault fault) => _loop?.Invoke(() =>
     {

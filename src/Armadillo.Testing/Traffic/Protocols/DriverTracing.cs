@@ -24,6 +24,12 @@ public sealed class DriverTracing
     public Func<string, IEnumerable<KeyValuePair<string, object?>>, bool>? NeedsActivity { get; init; }
 
     /// <summary>
+    /// Gets the name of an activity, and returns whether the activity opens a connection. An exception at the end of such an activity must
+    /// make the driver close the connection. Default: no activity does.
+    /// </summary>
+    public Func<string, bool>? OpensConnection { get; init; }
+
+    /// <summary>
     /// Identifies an open connection of this driver, and returns null for those of others. Only a driver that does not trace its commits
     /// needs it. Default: none.
     /// </summary>

@@ -12,6 +12,9 @@ public interface IWireProtocol
     /// <summary>How the server's usual driver traces its commands, so that findings show their lines. Default: none.</summary>
     DriverTracing? Tracing => null;
 
+    /// <summary>How the addresses of the product are recognized. Default: not at all.</summary>
+    ServerAddressing? Addressing => null;
+
     /// <summary>
     /// Whether its clients usually return from a call before they have sent the request. A recording then waits briefly for late requests.
     /// Default: no.

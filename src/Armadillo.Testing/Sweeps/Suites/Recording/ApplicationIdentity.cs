@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Armadillo.Testing.Hosts;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -17,7 +18,8 @@ internal static class ApplicationIdentity
     {
         var hosted = services.Where(service => service.ServiceType == typeof(IHostedService) && !service.IsKeyedService)
             .Select(service => service.ImplementationType?.FullName ?? service.ImplementationFactory?.Method.ToString());
-        var switches = (configuration?.AsEnumerable() ?? []).Where(MayControlWorker).Select(setting => $"{setting.Key}={setting.Value}");
+        var switches = ConfigurationReads.ListAll(configuration).Where(MayControlWorker)
+            .Select(setting => $"{setting.Key}={setting.Value}");
         var text = string.Join('\n', names.Concat(hosted).Concat(switches.Order(StringComparer.Ordinal)));
         return Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
     }

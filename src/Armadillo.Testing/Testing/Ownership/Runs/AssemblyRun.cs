@@ -5,6 +5,7 @@ using System.Diagnostics;
 using System.Reflection;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ContinuousIntegration;
+using Armadillo.Testing.ForeignServers;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Ownership;
@@ -146,6 +147,8 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal CiReport CiReport { get; }
 
+    internal ServerUses ServerUses { get; } = new();
+
     internal TimeSummary TimeSummary { get; } = new();
 
     /// <summary>Whether the run has begun to stop its topologies.</summary>
@@ -259,6 +262,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         await problems.TryAsync(SharedTestBeds.StopAsync).ConfigureAwait(false);
         await problems.TryAsync(() => _services.DisposeAsync().AsTask()).ConfigureAwait(false);
         CiReport.WriteSummary();
+        ServerUses.DescribeUnused().ForEach(Warn);
         DescribeTime().ForEach(ConsoleLine.Write);
         problems.ThrowIfAny();
     }

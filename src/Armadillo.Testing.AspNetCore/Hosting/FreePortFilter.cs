@@ -1,0 +1,33 @@
+using Armadillo.Testing.AspNetCore.Configuration;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.AspNetCore.Hosting;
+
+/// <summary>Moves Kestrel to free ports. A filter runs after the host has collected the addresses, and before Kestrel binds them.</summary>
+internal sealed class FreePortFilter(ApplicationConfiguration configuration) : IStartupFilter
+{
+    private static readonly string[] _keys = [WebHostDefaults.ServerUrlsKey, WebHostDefaults.HttpPortsKey, WebHostDefaults.HttpsPortsKey];
+
+    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
+    {
+        next(application);
+        var server = application.ApplicationServices.GetRequiredService<IServer>();
+        if (server is TestServer || _keys.Any(configuration.IsSetByTest))
+        {
+            return;
+        }
+
+        // UseKestrel(port) sets PreferHostingUrls.
+        if (server.Features.Get<IServerAddressesFeature>() is { PreferHostingUrls: false, Addresses: { IsReadOnly: false } addresses })
+        {
+            var schemes = addresses.Select(address => address.Split(':')[0]).DefaultIfEmpty(Uri.UriSchemeHttp).Distinct().ToList();
+            addresses.Clear();
+            schemes.ForEach(scheme => addresses.Add($"{scheme}://127.0.0.1:0"));
+        }
+    };
+}

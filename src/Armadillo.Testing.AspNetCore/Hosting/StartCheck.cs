@@ -1,0 +1,92 @@
+using Armadillo.Testing.ForeignServers;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Armadillo.Testing.AspNetCore.Hosting;
+
+/// <summary>Checks that an application is running. The start of a factory's host also returns when <c>Main</c> has ended.</summary>
+/// <param name="watch">The watch of the application.</param>
+/// <param name="log">The log of the application.</param>
+/// <param name="thrown">The exceptions of <c>Main</c>.</param>
+internal sealed class StartCheck(ApplicationWatch watch, RecentLog log, ThrownExceptions thrown)
+{
+    /// <summary>Builds a host whose start is checked.</summary>
+    public IHost Build(Func<IHost> build)
+    {
+        try
+        {
+            return new CheckedHost(build(), this);
+        }
+        catch (InvalidOperationException e) when (thrown.Last is not null && !thrown.Contains(e))
+        {
+            // Main has caught its exception, and the factory says only that no host was built.
+            throw new InvalidOperationException(Describe(e.Message), e);
+        }
+    }
+
+    private async Task StartAsync(IHost host, CancellationToken cancellationToken)
+    {
+        const string Ended = "The application has ended during its start.";
+        IHostApplicationLifetime lifetime;
+        try
+        {
+            lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+            await host.StartAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (ObjectDisposedException e) when (!thrown.Contains(e))
+        {
+            // Run has already disposed the host.
+            throw new InvalidOperationException(Describe(Ended), thrown.Last ?? e);
+        }
+
+        if (lifetime.ApplicationStarted.IsCancellationRequested && !lifetime.ApplicationStopping.IsCancellationRequested)
+        {
+            return;
+        }
+
+        // After a failed restart, the fixture gets new servers.
+        if (watch.Options.FailOnEndedApplication || watch.IsRestart)
+        {
+            throw new InvalidOperationException(Describe(Ended), thrown.Last);
+        }
+
+        watch.Warn(Describe(Ended));
+    }
+
+    private string Describe(string cause)
+    {
+        if (thrown.Last is { } last)
+        {
+            cause += $" Its last exception was {last.GetType().Name}: {last.Message}";
+        }
+
+        if (log.StartupLines.Count > 0)
+        {
+            cause += $"\nIts last log lines:\n  {string.Join("\n  ", log.StartupLines)}";
+        }
+
+        return watch.HideSecrets(cause);
+    }
+
+    private sealed class CheckedHost(IHost host, StartCheck check) : IHost, IAsyncDisposable
+    {
+        public IServiceProvider Services => host.Services;
+
+        public Task StartAsync(CancellationToken cancellationToken = default) => check.StartAsync(host, cancellationToken);
+
+        public Task StopAsync(CancellationToken cancellationToken = default) => host.StopAsync(cancellationToken);
+
+        public void Dispose() => host.Dispose();
+
+        public ValueTask DisposeAsync()
+        {
+            if (host is IAsyncDisposable disposable)
+            {
+                return disposable.DisposeAsync();
+            }
+
+            host.Dispose();
+            return ValueTask.CompletedTask;
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Topologies;
+
+namespace Armadillo.Testing.ForeignServers;
+
+/// <summary>The use of a server that does not belong to the fixture.</summary>
+/// <param name="Message">The cause and the remedy. Of a configured value, only the address is shown.</param>
+/// <param name="IsTestServer">Whether another fixture runs the server, so that no lasting data is at risk.</param>
+internal sealed record ForeignUse(string Message, bool IsTestServer = false);
+
+/// <summary>Decides whether a configured value or a connection leads to a foreign server of a product that the fixture provides.</summary>
+/// <param name="fixture">The name of the fixture.</param>
+/// <param name="topology">The topology of the fixture.</param>
+/// <param name="servers">The servers with a known product.</param>
+/// <param name="listValues">Lists the configuration of the application, and the allowed addresses.</param>
+internal sealed class ForeignServerRules(
+    string fixture, Topology topology, List<FixtureServer> servers, Func<IEnumerable<ConfiguredValue>> listValues)
+{
+    public ForeignUse? Judge(ConfiguredValue read)
+    {
+        if (read.Origin != ValueOrigin.Application || servers.Find(server => read.Value.BelongsTo(server.Product!)) is not { } server)
+        {
+            return null;
+        }
+
+        var product = server.Product!;
+        foreach (var address in read.Value.Addresses.Select(address => address with { Port = address.Port ?? product.DefaultPort }))
+        {
+            // A variable may still hold the address of another fixture. Only a connection to that address does harm.
+            if (!IsOwn(address) && FindTopology(address) is null && !IsAllowed(FindValues(address, product.DefaultPort)))
+            {
+                return new ForeignUse($"The application reads {read.Key}, which leads to {product.ProductName} at {address}, "
+                    + $"and not to a server of {fixture}. {DescribeReplacement(server, read)}");
+            }
+        }
+
+        return null;
+    }
+
+    public ForeignUse? Judge(ObservedConnection connection)
+    {
+        var address = connection.Address;
+        if (IsOwn(address))
+        {
+            return null;
+        }
+
+        var server = connection.Driver ?? servers.Find(server => server.Product!.DefaultPort == address.Port);
+        var values = FindValues(address, server?.Product!.DefaultPort);
+        if (IsAllowed(values))
+        {
+            return null;
+        }
+
+        var isStatedByTest = values.Exists(value => value.Origin == ValueOrigin.Test);
+        if (FindTopology(address) is { } other)
+        {
+            return isStatedByTest ? null : JudgeOtherTopology(other, address);
+        }
+
+        if (connection.HasFailed)
+        {
+            var wasTestServer = address.IsLoopback && TopologyPorts.WasUsed(address.Port!.Value);
+            return wasTestServer && !isStatedByTest ? DescribeStaticState("has tried to connect to a stopped server") : null;
+        }
+
+        server ??= servers.Find(server => values.Exists(value => Identifies(value, server)));
+        return server is null ? null : DescribeConnection(server, address, values);
+    }
+
+    private static Topology? FindTopology(HostAndPort address) => address.IsLoopback ? TopologyPorts.Find(address.Port!.Value) : null;
+
+    private static bool IsAllowed(List<ConfiguredValue> values) => values.Exists(value => value.Origin == ValueOrigin.Allowed);
+
+    /// <summary>A plain <c>host:port</c> fits any product, so the key must name the product or the server.</summary>
+    private static bool Identifies(ConfiguredValue value, FixtureServer server)
+    {
+        if (value.Value.BelongsTo(server.Product!))
+        {
+            return true;
+        }
+
+        if (value.Value.Scheme is not null || server.Tracing is not null)
+        {
+            return false;
+        }
+
+        return value.Key.Contains(server.Product!.ProductName, StringComparison.OrdinalIgnoreCase)
+            || value.Key.Split(':').Contains(server.Name, StringComparer.OrdinalIgnoreCase);
+    }
+
+    private bool IsOwn(HostAndPort address) => topology.Instances.Any(instance => FixtureServer.IsAt(instance, address));
+
+    private List<ConfiguredValue> FindValues(HostAndPort address, int? defaultPort)
+    {
+        using var reading = ConfigurationReads.Begin();
+        return [.. listValues().Where(value => value.LeadsTo(address, MayOmitPort(value) ? defaultPort : null))];
+
+        // Without a port, a value such as http://localhost does not lead to this product.
+        bool MayOmitPort(ConfiguredValue value) => value is { Origin: ValueOrigin.Allowed, Value.Scheme: null }
+            || servers.Exists(server => server.Product!.DefaultPort == defaultPort && Identifies(value, server));
+    }
+
+    private ForeignUse? JudgeOtherTopology(Topology other, HostAndPort address)
+    {
+        // Test code that starts another fixture or asks it for an address means the application to use that fixture.
+        if (other.State == TopologyState.Starting || ApplicationHosts.IsUsedByCaller(other.Activity.Key))
+        {
+            return null;
+        }
+
+        var product = FixtureServer.List(other).Find(server => server.IsAt(address))?.Product?.ProductName;
+        var isProvided = servers.Exists(server => server.Product!.ProductName == product);
+        return isProvided ? DescribeStaticState($"has used the {product} server") : null;
+    }
+
+    private ForeignUse DescribeStaticState(string use) => new(
+        $"The application {use} of another fixture, such as that of another class. That happens when an address or a client is kept in "
+        + "static state or in an environment variable, which all applications in the test process share. Use one application for the "
+        + $"assembly: declare [assembly: AssemblyWideFixture(typeof({fixture}))], and remove IClassFixture<{fixture}> from the classes. "
+        + "To use the server of another fixture on purpose, put its address in Settings.",
+        IsTestServer: true);
+
+    private ForeignUse DescribeConnection(FixtureServer server, HostAndPort address, List<ConfiguredValue> values)
+    {
+        var cause = $"The application has connected to {server.Product!.ProductName} at {address}, and not to a server of {fixture}.";
+        var allowance = $"To use that server on purpose, call this.AllowForeignServer(\"{address}\") in the constructor.";
+        if (values.Find(value => value.Origin == ValueOrigin.Test) is { } stated)
+        {
+            return new ForeignUse($"{cause} Test code has put that address in {stated.Key}. {DescribeReplacement(server, stated)}");
+        }
+
+        var sentences = new List<string> { cause };
+        if (values.Find(value => value.Origin == ValueOrigin.Application) is { } own)
+        {
+            sentences.Add($"If the address comes from {own.Key}, add this to the constructor of {fixture}: {server.WriteSettings(own)}");
+        }
+
+        sentences.Add("The fixture cannot replace an address in code, in a variable that is read directly, or in a separate "
+            + $"ConfigurationBuilder. Let the application read ConnectionStrings:{server.Name} from builder.Configuration.");
+        return new ForeignUse(string.Join(' ', [.. sentences, allowance]));
+    }
+
+    private string DescribeReplacement(FixtureServer server, ConfiguredValue value) =>
+        $"Add this to the constructor of {fixture}: {server.WriteSettings(value)} "
+        + $"To use that server on purpose, add this instead: this.AllowForeignServer(\"{value.Key}\");";
+}

@@ -1,0 +1,51 @@
+using System.Globalization;
+using System.Net;
+
+namespace Armadillo.Testing.ForeignServers;
+
+/// <summary>The address of a server.</summary>
+/// <param name="Host">A host name, an IP address or the path of a Unix socket.</param>
+/// <param name="Port">Null if the address names no port.</param>
+internal readonly record struct HostAndPort(string Host, int? Port)
+{
+    public bool IsLoopback => Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        || (IPAddress.TryParse(Host, out var address) && IPAddress.IsLoopback(address));
+
+    /// <summary>Reads <c>host</c> or <c>host:port</c>. Returns null for any other text.</summary>
+    public static HostAndPort? Parse(string text)
+    {
+        var host = text.Trim();
+        int? port = null;
+        var colon = host.LastIndexOf(':');
+        if (colon > 0 && (host[colon - 1] == ']' || host.IndexOf(':', StringComparison.Ordinal) == colon))
+        {
+            port = ParsePort(host[(colon + 1)..]);
+            host = port is null ? "" : host[..colon];
+        }
+
+        host = host.Trim('[', ']');
+        var isHost = Uri.CheckHostName(host) != UriHostNameType.Unknown && !host.All(char.IsAsciiDigit);
+        return isHost || host.StartsWith('/') ? new HostAndPort(host, port) : null;
+    }
+
+    public static int? ParsePort(string? text) => ushort.TryParse(text, CultureInfo.InvariantCulture, out var port) ? port : null;
+
+    /// <summary>Returns whether this configured address stands for an address that a connection has used.</summary>
+    /// <remarks>A socket shows only an IP address, and a hook must not resolve names. So a remote name matches any remote IP.</remarks>
+    public bool LeadsTo(HostAndPort used, int? defaultPort)
+    {
+        if ((Port ?? defaultPort) != used.Port)
+        {
+            return false;
+        }
+
+        if (IsLoopback || used.IsLoopback)
+        {
+            return IsLoopback && used.IsLoopback;
+        }
+
+        return Host.Equals(used.Host, StringComparison.OrdinalIgnoreCase) || (!IPAddress.IsValid(Host) && IPAddress.IsValid(used.Host));
+    }
+
+    public override string ToString() => Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
+}

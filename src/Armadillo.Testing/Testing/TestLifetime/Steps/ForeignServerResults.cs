@@ -1,0 +1,44 @@
+using Armadillo.Testing.ForeignServers;
+
+namespace Armadillo.Testing.TestLifetime.Steps;
+
+/// <summary>Fails the test, or warns in its output, when an application of the fixture has used a foreign server.</summary>
+internal sealed class ForeignServerResults(TopologyLease lease) : TestStep
+{
+    public override Task EndAsync(TestEnd end)
+    {
+        var watches = ApplicationWatch.Of(lease.Topology);
+        foreach (var use in watches.SelectMany(watch => watch.CollectFindings()).Distinct())
+        {
+            Report(use.Message, end);
+        }
+
+        foreach (var watch in watches.Where(watch => !watch.IsCopy))
+        {
+            // A static fixture is never disposed.
+            watch.NoteUsedLinks();
+            if (end.Outcome == TestOutcome.Failed && watch.FindServersUsedOnlyElsewhere().FirstOrDefault() is { } server)
+            {
+                lease.Report($"This application has not connected to {server}, but that of another class has. "
+                    + "If a static field holds the client, use one application for the assembly.");
+            }
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private void Report(string message, TestEnd end)
+    {
+        if (!lease.TestBed.Options.FailOnForeignServers)
+        {
+            lease.Report($"warning: {message}");
+            return;
+        }
+
+        end.IsExplained = true;
+        if (!end.FailureChain.Any(failure => failure.Message == message))
+        {
+            end.Problems.Add(new InvalidOperationException(message));
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using System.Net;
+using Armadillo.Testing.NotesProgram;
+using Armadillo.Testing.Tests;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Serilog;
+
+namespace Armadillo.Testing.AspNetCore.Tests;
+
+public sealed class ApplicationStartTests
+{
+    [Theory]
+    [InlineData(true, "has ended during its start.*FormatException: bad script\nIts last log lines:\n.*migrating")]
+    [InlineData(false, "without ever building.*FormatException: bad script")]
+    public async Task A_Main_that_has_caught_its_exception_fails_the_start_with_the_cause(bool builds, string message)
+    {
+        await using var shop = new Scripted().With(builder => Record.ExceptionAsync(() =>
+        {
+            if (builds)
+            {
+                builder.Build().Logger.Log(LogLevel.Warning, default, "migrating", null, (text, _) => text);
+            }
+
+            throw new FormatException("bad script");
+        }));
+
+        Assert.Matches(message, (await Assert.ThrowsAsync<InvalidOperationException>(() => shop.StartAsync())).Message);
+    }
+
+    [Fact]
+    public async Task At_level_1_the_services_of_an_ended_application_stay_available()
+    {
+        await using var shop = new Scripted { IsLevel2 = false }.With(builder => Task.FromResult(builder.Build()));
+        await shop.StartAsync();
+
+        Assert.NotNull(shop.Services.GetService<IConfiguration>());
+    }
+
+    [Fact]
+    public async Task An_application_that_ends_on_existing_data_gets_new_servers_at_level_1()
+    {
+        await using var classes = new PooledClasses();
+        await classes.EndAsync(await classes.BeginAsync<NeedsEmptyServer>());
+
+        var second = await classes.BeginAsync<NeedsEmptyServer>();
+
+        Assert.Equal(HttpStatusCode.NotFound, (await second.CreateClient().GetAsync("/")).StatusCode);
+    }
+
+    [Fact]
+    public async Task The_callbacks_of_CreateHostBuilder_see_the_server()
+    {
+        await using var shop = new Scripted { UsesHostBuilder = true };
+        await shop.StartAsync();
+
+        Assert.Equal(shop.Topology["Notes"].Access["connectionString"], shop.Services.GetRequiredService<IConfiguration>()["Early"]);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("http://localhost:5000")]
+    public async Task Kestrel_takes_a_free_port(string? ownAddress)
+    {
+        await using var shop = new Scripted().With(builder => builder.Build().RunAsync(ownAddress));
+        shop.UseKestrel();
+        await shop.StartAsync();
+
+        Assert.NotEqual(5000, shop.CreateClient().BaseAddress!.Port);
+        Assert.Equal(HttpStatusCode.NotFound, (await shop.CreateClient().GetAsync("/")).StatusCode);
+    }
+
+    [Theory]
+    [InlineData(true, "/handled")]
+    [InlineData(true, "/caught")]
+    [InlineData(false, "/handled")]
+    public async Task A_server_error_shows_its_exception_once(bool usesSerilog, string path)
+    {
+        await using var tests = new TestSeries<Scripted>(() => new Scripted().With(builder =>
+        {
+            if (usesSerilog)
+            {
+                builder.Services.AddSerilog(new LoggerConfiguration().CreateLogger());
+            }
+
+            var app = builder.Build();
+            app.MapGet("/handled", Throw);
+            app.MapGet("/caught", () => Results.StatusCode(Record.Exception(Throw) is null ? 200 : 500));
+            return app.RunAsync();
+        }));
+
+        var output = await tests.RunFailingAsync(() => tests.Fixture.CreateClient().GetStringAsync(path));
+
+        Assert.Single(output.Split('\n'), line => line.Contains("FormatException: no stock", StringComparison.Ordinal));
+
+        static void Throw() => throw new FormatException("no stock");
+    }
+
+    private sealed class NeedsEmptyServer : Scripted
+    {
+        private static readonly string _script = ScriptedProgram.Add(async builder =>
+        {
+            var app = builder.Build();
+            var notes = new Notes(app.Configuration.GetConnectionString("Notes")!);
+            if (await Record.ExceptionAsync(notes.ListAsync) is not null)
+            {
+                await notes.MigrateAsync(seedsOnce: true);
+                await app.RunAsync();
+            }
+        });
+
+        public NeedsEmptyServer()
+        {
+            IsLevel2 = false;
+            Settings["Script"] = _script;
+        }
+    }
+}

@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.Configuration;
+using Npgsql;
+
+namespace Armadillo.Testing.AspNetCore.Tests;
+
+[Needs("postgres")]
+public sealed class ForeignConnectionTests
+{
+    private readonly ConcurrentQueue<string> _console = [];
+
+    /// <summary>Stands for a static field of the application.</summary>
+    private string? _address;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_pooled_connection_counts_for_the_application_and_not_for_the_test_that_has_opened_it(bool isLevel2)
+    {
+        await using var tests = Run(() => CreateShop(isLevel2));
+        await tests.Fixture.StartAsync();
+        using var development = new DevelopmentServer(tests.Fixture.Topology["Shop"]);
+        _address = development.ConnectionString;
+        await tests.RunAsync(() => Query(_address));
+        Assert.Empty(_console);
+
+        var (output, problems) = await tests.TryRunAsync(() => RequestAsync(tests.Fixture), [tests.Fixture]);
+
+        var finding = $"The application has connected to PostgreSQL at {development.Address}";
+        Assert.Equal(isLevel2 ? 1 : 0, problems.Count);
+        Assert.Contains(finding, isLevel2 ? problems[0].Message : output, StringComparison.Ordinal);
+        Assert.StartsWith($"[Scripted] warning: {finding}", Assert.Single(_console), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_disposed_copy_fails_only_its_own_test_and_an_allowed_server_fails_none()
+    {
+        await using var tests = Run(() => CreateShop());
+        await tests.Fixture.StartAsync();
+        using var development = new DevelopmentServer(tests.Fixture.Topology["Shop"]);
+        _address = development.ConnectionString;
+
+        var (_, problems) = await tests.TryRunAsync(RequestCopyAsync, [tests.Fixture]);
+
+        Assert.Contains($"AllowForeignServer(\"{development.Address}\")", Assert.Single(problems).Message, StringComparison.Ordinal);
+        tests.Fixture.AllowForeignServer(development.Address);
+        await tests.RunAsync(RequestCopyAsync);
+
+        async Task RequestCopyAsync()
+        {
+            await using var copy = tests.Fixture.WithWebHostBuilder(_ => { });
+            await copy.CreateClient().GetAsync("/");
+        }
+    }
+
+    [Fact]
+    public async Task A_closed_port_that_a_test_has_set_is_no_finding()
+    {
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        await using var tests = Run(() => CreateShop());
+        tests.Fixture.Settings["ConnectionStrings:Shop"] = $"Host={closed.LocalEndPoint};Database=shop;Username=shop";
+
+        await tests.RunAsync(async () => Assert.False((await RequestAsync(tests.Fixture)).IsSuccessStatusCode));
+
+        Assert.Empty(_console);
+    }
+
+    [Fact]
+    public async Task The_server_of_another_fixture_is_named_as_static_state()
+    {
+        await using var first = Run(() => CreateShop());
+        await using var second = Run(() => CreateShop());
+        await first.RunAsync(() => RequestAsync(first.Fixture));
+
+        var (_, problems) = await second.TryRunAsync(() => RequestAsync(second.Fixture), [second.Fixture]);
+
+        Assert.Matches("PostgreSQL server of another fixture.*static state.*AssemblyWideFixture", Assert.Single(problems).Message);
+    }
+
+    [Fact]
+    public async Task A_server_that_only_tests_have_used_gets_one_line_at_the_end()
+    {
+        var tests = Run(() => new Scripted(new PostgresSpec { Name = "Shop" }, new PostgresSpec { Name = "Reports" })
+            .With(ScriptedProgram.Serve(QueryAsync)));
+        await using (tests)
+        {
+            await tests.RunAsync(() => Query(tests.Fixture.GetServer<PostgresServer>("Reports").ConnectionString));
+            await tests.RunAsync(() => RequestAsync(tests.Fixture));
+            Assert.Empty(_console);
+        }
+
+        Assert.StartsWith("[Scripted] The application has never connected to Reports", Assert.Single(_console), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Level_1_warns_of_a_value_that_is_read_and_of_a_change_that_is_ignored()
+    {
+        await using var tests = Run(() => CreateShop(isLevel2: false).With(builder =>
+        {
+            builder.Configuration.AddInMemoryCollection([new("Read", "postgres://a.invalid"), new("Unread", "postgres://b.invalid")]);
+            Assert.NotNull(builder.Configuration["Read"]);
+            builder.Configuration["ConnectionStrings:Shop"] += ";Search Path=shop";
+            return builder.Build().RunAsync();
+        }));
+
+        await tests.RunAsync(() => tests.Fixture.CreateClient());
+
+        Assert.Collection(
+            _console,
+            line => Assert.Contains("reads Read, which leads to PostgreSQL at a.invalid:5432", line, StringComparison.Ordinal),
+            line => Assert.Matches("changes ConnectionStrings:Shop.*ignored.*{Shop:connectionString};", line));
+    }
+
+    private static Task<HttpResponseMessage> RequestAsync(Scripted shop) => shop.CreateClient().GetAsync("/");
+
+    private static void Query(string connectionString)
+    {
+        using var connection = new NpgsqlConnection(connectionString);
+        connection.Open();
+        using var command = new NpgsqlCommand("SELECT 1", connection);
+        command.ExecuteScalar();
+    }
+
+    private Task QueryAsync(IConfiguration configuration) => Task.Run(() => Query(_address ??= configuration.GetConnectionString("Shop")!));
+
+    private Scripted CreateShop(bool isLevel2 = true) =>
+        new Scripted(new PostgresSpec { Name = "Shop" }) { IsLevel2 = isLevel2 }.With(ScriptedProgram.Serve(QueryAsync));
+
+    private TestSeries<Scripted> Run(Func<Scripted> create) => new(create, new AssemblyRun(static _ => { }) { Warn = _console.Enqueue });
+}

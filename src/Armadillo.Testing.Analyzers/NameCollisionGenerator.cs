@@ -8,11 +8,16 @@ namespace Armadillo.Testing.Analyzers;
 /// Keeps the meaning of a name that the imports of <c>ArmadilloDefaults</c> would make ambiguous, such as <c>StackFrame</c> or an
 /// application's <c>Note</c>. An alias wins over imported namespaces, so such a name gets a global alias for the other type.
 /// </summary>
+/// <remarks>
+/// TUnit imports its own <c>Fail</c> into every file. At any level, an ambiguous <c>Fail</c> is ours unless a member of TUnit's follows.
+/// </remarks>
 [Generator(LanguageNames.CSharp)]
 public sealed class NameCollisionGenerator : IIncrementalGenerator
 {
     /// <summary>Defaults.targets writes this file.</summary>
     private const string ImportsFile = "ArmadilloDefaults.g.cs";
+
+    private const string TUnitFail = "TUnit.Assertions.Fail";
 
     private static readonly DiagnosticDescriptor _unresolved = new(
         "ARMADILLO007",
@@ -29,17 +34,15 @@ public sealed class NameCollisionGenerator : IIncrementalGenerator
 
     private static void Generate(SourceProductionContext output, Compilation compilation)
     {
-        if (compilation.SyntaxTrees.FirstOrDefault(tree => tree.FilePath.EndsWith(ImportsFile, StringComparison.Ordinal)) is not { } file)
+        var token = output.CancellationToken;
+        var file = compilation.SyntaxTrees.FirstOrDefault(tree => tree.FilePath.EndsWith(ImportsFile, StringComparison.Ordinal));
+        var types = file is null ? FindFailBesideTUnit(compilation) : ListImportedTypes(compilation.GetSemanticModel(file), token);
+        var imported = types.ToLookup(type => (type.Name, type.Arity));
+        if (imported.Count == 0)
         {
             return;
         }
 
-        var token = output.CancellationToken;
-        var model = compilation.GetSemanticModel(file);
-        var imported = file.GetCompilationUnitRoot(token).Usings
-            .Select(directive => model.GetSymbolInfo(directive.NamespaceOrType, token).Symbol).OfType<INamespaceSymbol>()
-            .SelectMany(import => import.GetTypeMembers()).Where(type => type.DeclaredAccessibility == Accessibility.Public)
-            .ToLookup(type => (type.Name, type.Arity));
         var aliases = compilation.SyntaxTrees.SelectMany(tree => tree.GetCompilationUnitRoot(token).Usings)
             .ToLookup(directive => directive.Alias?.Name.Identifier.ValueText);
         var uses = compilation.SyntaxTrees.SelectMany(tree => FindUses(compilation.GetSemanticModel(tree), imported, token));
@@ -54,10 +57,24 @@ public sealed class NameCollisionGenerator : IIncrementalGenerator
                 continue;
             }
 
-            foreach (var use in group.Where(use => use.IsAmbiguous))
+            foreach (var use in group.Where(use => use.IsAmbiguous && file is not null))
             {
                 output.ReportDiagnostic(Diagnostic.Create(_unresolved, use.Location, ours.Name, ours.ContainingNamespace));
             }
+        }
+    }
+
+    private static IEnumerable<INamedTypeSymbol> ListImportedTypes(SemanticModel model, CancellationToken token) =>
+        model.SyntaxTree.GetCompilationUnitRoot(token).Usings
+            .Select(directive => model.GetSymbolInfo(directive.NamespaceOrType, token).Symbol).OfType<INamespaceSymbol>()
+            .SelectMany(import => import.GetTypeMembers()).Where(type => type.DeclaredAccessibility == Accessibility.Public);
+
+    private static IEnumerable<INamedTypeSymbol> FindFailBesideTUnit(Compilation compilation)
+    {
+        if (compilation.GetTypeByMetadataName(TUnitFail) is not null
+            && compilation.GetTypeByMetadataName("Armadillo.Testing.FailurePoints.Fail") is { } ours)
+        {
+            yield return ours;
         }
     }
 
@@ -80,12 +97,20 @@ public sealed class NameCollisionGenerator : IIncrementalGenerator
                 : SpeculativeBindingOption.BindAsExpression;
             var info = model.GetSpeculativeSymbolInfo(name.SpanStart, lookup, binding);
             var found = info.CandidateSymbols.Append(info.Symbol).OfType<INamedTypeSymbol>().Select(GetFullName).ToList();
-            if (found.Remove(GetFullName(ours)) && found.Count <= 1)
+            var seesOurs = found.Remove(GetFullName(ours));
+            var other = found.FirstOrDefault();
+            var seesTUnitFail = other == $"global::{TUnitFail}";
+            if ((seesOurs || seesTUnitFail) && found.Count <= 1)
             {
-                yield return new Use(ours, found.FirstOrDefault(), name.GetLocation());
+                var meaning = other is null || (seesTUnitFail && !NamesMemberOfTUnit(name, model.Compilation)) ? GetFullName(ours) : other;
+                yield return new Use(ours, meaning, isAmbiguous: seesOurs && other is not null, name.GetLocation());
             }
         }
     }
+
+    private static bool NamesMemberOfTUnit(SimpleNameSyntax name, Compilation compilation) =>
+        name.Parent is MemberAccessExpressionSyntax access
+        && compilation.GetTypeByMetadataName(TUnitFail)?.GetMembers(access.Name.Identifier.ValueText) is { IsEmpty: false };
 
     /// <summary>Returns whether a name is looked up in something else, as after a dot or in an object initializer.</summary>
     private static bool IsQualified(SimpleNameSyntax name) => name.Parent switch
@@ -100,13 +125,13 @@ public sealed class NameCollisionGenerator : IIncrementalGenerator
     private static string GetFullName(INamedTypeSymbol type) =>
         type.OriginalDefinition.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat);
 
-    private sealed class Use(INamedTypeSymbol ours, string? otherType, Location location)
+    private sealed class Use(INamedTypeSymbol ours, string meaning, bool isAmbiguous, Location location)
     {
         public INamedTypeSymbol Ours => ours;
 
-        public bool IsAmbiguous => otherType is not null;
+        public bool IsAmbiguous => isAmbiguous;
 
-        public string Meaning => otherType ?? GetFullName(ours);
+        public string Meaning => meaning;
 
         public Location Location => location;
     }

@@ -16,6 +16,8 @@ public sealed class NameCollisionTests
             public class ExclusiveAccessAttribute(int count) : System.Attribute;
         }
 
+        namespace TUnit.Assertions { public static class Fail { public static void Test() { } } }
+
         namespace Mail { public class Note { public string Subject; } }
         """;
 
@@ -49,9 +51,32 @@ public sealed class NameCollisionTests
         Assert.Contains(problems, problem => problem.Contains(Line, StringComparison.Ordinal));
     }
 
-    private static List<string> Compile(string[] files)
+    [Theory]
+    [InlineData("class A { object M() => Fail.LoseResponse.Once(); }")]
+    [InlineData("class A { object M(Fail fail) => fail.Once(); }")]
+    [InlineData("class A { void M() => Fail.Test(); }")]
+    public void Under_TUnit_Fail_is_the_class_that_the_project_uses(string file)
     {
-        var imports = CSharpSyntaxTree.ParseText("global using Armadillo.Testing;", path: "obj/ArmadilloDefaults.g.cs");
+        const string Imports = "global using TUnit.Assertions;";
+
+        Assert.Empty(Compile([Imports, file]));
+        Assert.Empty(Compile([Imports, $"using Armadillo.Testing.FailurePoints; {file}"], hasDefaults: false));
+    }
+
+    [Fact]
+    public void A_project_that_has_told_both_classes_named_Fail_apart_still_compiles() => Assert.Empty(Compile(
+        [
+            "global using TUnit.Assertions; class A { void M() => Fail.Test(); }",
+            "using Fail = Armadillo.Testing.FailurePoints.Fail; class B { object M() => Fail.LoseResponse; }",
+        ],
+        hasDefaults: false));
+
+    private static List<string> Compile(string[] files, bool hasDefaults = true)
+    {
+        const string Imports = "global using Armadillo.Testing; global using Armadillo.Testing.FailurePoints;";
+        var imports = hasDefaults
+            ? CSharpSyntaxTree.ParseText(Imports, path: "obj/ArmadilloDefaults.g.cs")
+            : CSharpSyntaxTree.ParseText("");
         var compilation = CSharpCompilation.Create(
             "Tests",
             [imports, .. files.Append(Application).Select(file => CSharpSyntaxTree.ParseText(file))],

@@ -38,7 +38,7 @@ install_debian_packages() {
 begin_downloads() {
   local projects=$1 with_other_versions=$2 servers=()
   export PATH="$PWD/artifacts/tools:$PATH"
-  if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects =~ \.(MariaDb|Sweeps|Containers)\.Tests ]]; then
+  if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects =~ \.(MariaDb|Sweeps|Containers|Applications)\.Tests ]]; then
     export MYSQL_SERVER_DIRECTORY=$PWD/artifacts/tools/mysql/bin
     servers+=("mysql mysql-server=9.6.0 mysql-client=9.6.0")
   fi

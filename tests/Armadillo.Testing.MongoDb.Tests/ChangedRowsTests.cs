@@ -35,4 +35,24 @@ public sealed class ChangedRowsTests
             await orders.InsertOneAsync(new BsonDocument { { "_id", id }, { "product", "tea" } });
         }
     }
+
+    [Fact]
+    public async Task A_failed_test_shows_GUIDs_as_the_application_writes_them_and_no_routine_log()
+    {
+        var (id, owner) = (Guid.NewGuid(), Guid.NewGuid());
+        await using var series = new TestSeries<MongoDbFixture>(() => new MongoDbFixture());
+
+        var output = await series.RunFailingAsync<TestMongoDb>(async database =>
+        {
+            using var client = new MongoClient(database.ConnectionString);
+            await client.GetDatabase(database.Name).GetCollection<BsonDocument>("plants").InsertOneAsync(new BsonDocument
+            {
+                ["_id"] = new BsonBinaryData(id, GuidRepresentation.Standard),
+                ["owners"] = new BsonArray { new BsonBinaryData(owner, GuidRepresentation.CSharpLegacy) },
+            });
+        });
+
+        Assert.Contains($"plants  _id={id}, owners[0]={owner}", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Connection accepted", output, StringComparison.Ordinal);
+    }
 }

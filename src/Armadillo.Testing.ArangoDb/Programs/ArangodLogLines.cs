@@ -24,6 +24,12 @@ internal static class ArangodLogLines
         "WARNING about to execute:",
     ];
 
+    /// <summary>The topics that show the work of clients.</summary>
+    private static readonly string[] ClientTopics = ["{requests}", "{queries}", "{audit-"];
+
+    public static bool IsRoutine(string line) =>
+        line.Contains(" INFO [", StringComparison.Ordinal) && !ClientTopics.Any(topic => line.Contains(topic, StringComparison.Ordinal));
+
     public static bool IsImportant(string line) =>
         Marks.Any(mark => line.Contains(mark, StringComparison.Ordinal)) && !HarmlessWarnings.Any(noise => line.Contains(noise, StringComparison.Ordinal));
 }

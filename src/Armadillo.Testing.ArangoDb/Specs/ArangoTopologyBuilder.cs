@@ -89,6 +89,7 @@ internal static class ArangoTopologyBuilder
             Stop = new StopSpec { GracePeriod = spec.StopGracePeriod, IsSignalExitClean = false },
             ExplainExit = ArangodExitCodes.Explain,
             IsPortConflict = static (exit, _) => exit.ExitCode == ArangodExitCodes.CouldNotBindPort,
+            IsRoutineLogLine = ArangodLogLines.IsRoutine,
             IsImportantLogLine = ArangodLogLines.IsImportant,
         };
 

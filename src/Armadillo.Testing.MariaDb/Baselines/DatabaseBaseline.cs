@@ -58,6 +58,7 @@ internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
         await using var disposesSession = session.ConfigureAwait(false);
         await Proof.ThrowIfInDoubtAsync(session, cancellationToken).ConfigureAwait(false);
         await Account.DisconnectAsync(session, database: null, cancellationToken).ConfigureAwait(false);
+        await RememberCountersAsync(cancellationToken).ConfigureAwait(false);
         var positions = await Databases.Rows.ReadKeptPositionsAsync(_ => Task.FromResult(session), cancellationToken).ConfigureAwait(false);
         var drop = $"SET lock_wait_timeout = 10; DROP DATABASE IF EXISTS {SqlText.Quote(Server.Database)}";
         await session.ExecuteAsync(drop, cancellationToken).ConfigureAwait(false);

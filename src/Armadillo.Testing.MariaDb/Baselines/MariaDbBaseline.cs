@@ -89,7 +89,7 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
             .ConfigureAwait(false);
         if (reason is null)
         {
-            await Databases.Counters.RestoreAsync(session, names, Retry, cancellationToken).ConfigureAwait(false);
+            await Databases.ResetCountersAsync(session, names, Retry, cancellationToken).ConfigureAwait(false);
             Mark = activity;
             _mustCompareAll = false;
         }

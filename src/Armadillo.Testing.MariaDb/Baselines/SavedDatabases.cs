@@ -1,6 +1,7 @@
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
 
@@ -8,12 +9,14 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, Definitions Definitions)
 {
     public static async Task<SavedDatabases> CaptureAsync(
-        SqlSession session, ServerContext server, bool restoresRowOrder, CancellationToken cancellationToken)
+        SqlSession session, ServerContext server, bool restoresRowOrder, AdvancingCounters? counters, CancellationToken cancellationToken)
     {
-        var rows = await SavedRows.CaptureAsync(session, server, earlier: null, restoresRowOrder, cancellationToken).ConfigureAwait(false);
+        var rows = await SavedRows.CaptureAsync(session, server, earlier: null, restoresRowOrder, counters, cancellationToken)
+            .ConfigureAwait(false);
         return new SavedDatabases(
             rows,
-            await AutoIncrements.CaptureAsync(session, rows.Tables.Select(saved => saved.Table), cancellationToken).ConfigureAwait(false),
+            await AutoIncrements.CaptureAsync(session, rows.Tables.Select(saved => saved.Table), counters, cancellationToken)
+                .ConfigureAwait(false),
             await Definitions.ReadAsync(session, cancellationToken).ConfigureAwait(false));
     }
 
@@ -21,7 +24,8 @@ internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, D
     public async Task<SavedDatabases> AddNewTablesAsync(
         SqlSession session, ServerContext server, Definitions definitions, CancellationToken cancellationToken)
     {
-        var rows = await SavedRows.CaptureAsync(session, server, Rows, restoresRowOrder: false, cancellationToken).ConfigureAwait(false);
+        var rows = await SavedRows.CaptureAsync(session, server, Rows, restoresRowOrder: false, counters: null, cancellationToken)
+            .ConfigureAwait(false);
         return new SavedDatabases(rows, Counters.Add(rows.Tables.Select(saved => saved.Table)), definitions);
     }
 
@@ -35,10 +39,21 @@ internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, D
             () => Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken).ConfigureAwait(false);
         if (reason is null)
         {
-            await Counters.RestoreAsync(session, Rows.Tables.Select(saved => saved.Table.Name), retry, cancellationToken)
+            await ResetCountersAsync(session, Rows.Tables.Select(saved => saved.Table.Name), retry, cancellationToken)
                 .ConfigureAwait(false);
         }
 
         return reason;
+    }
+
+    /// <summary>Resets the counters of some tables, and the sequences that are not restored with the rows.</summary>
+    public async Task ResetCountersAsync(
+        SqlSession session, IEnumerable<TableName> tables, LockRetry retry, CancellationToken cancellationToken)
+    {
+        await Counters.RestoreAsync(session, tables, retry, cancellationToken).ConfigureAwait(false);
+        foreach (var sequence in Rows.Tables.Select(saved => saved.Advancing).OfType<AdvancingSequence>())
+        {
+            await sequence.ResetAsync(session, retry, cancellationToken).ConfigureAwait(false);
+        }
     }
 }

@@ -1,6 +1,7 @@
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
+using Armadillo.Testing.Records;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
@@ -26,9 +27,11 @@ internal sealed class SavedRows(
     /// <param name="server">Says which tables are excluded.</param>
     /// <param name="earlier">When new tables are kept, the rows that were saved before. The new tables are saved as empty.</param>
     /// <param name="restoresRowOrder">Whether large tables without a key are written again as a whole.</param>
+    /// <param name="counters">Null when the reset restores the sequences.</param>
     /// <param name="cancellationToken">Cancels the capture.</param>
     public static async Task<SavedRows> CaptureAsync(
-        SqlSession session, ServerContext server, SavedRows? earlier, bool restoresRowOrder, CancellationToken cancellationToken)
+        SqlSession session, ServerContext server, SavedRows? earlier, bool restoresRowOrder, AdvancingCounters? counters,
+        CancellationToken cancellationToken)
     {
         var catalog = await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false);
         var excludedNames = await FindExcludedAsync(session, server, catalog, cancellationToken).ConfigureAwait(false);
@@ -47,7 +50,7 @@ internal sealed class SavedRows(
         {
             if (earlier is null)
             {
-                tables[table.Name] = await SavedTable.CaptureAsync(session, table, restoresRowOrder, cancellationToken)
+                tables[table.Name] = await SavedTable.CaptureAsync(session, table, restoresRowOrder, counters, cancellationToken)
                     .ConfigureAwait(false);
             }
             else

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
 
@@ -24,6 +25,9 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     /// <summary>Whether it is a sequence from which applications may hold ids in advance, so that its position is not compared.</summary>
     public bool KeepsPosition { get; private init; }
 
+    /// <summary>Null unless it is a sequence that counts in single steps, and continues after a reset.</summary>
+    public AdvancingSequence? Advancing { get; private init; }
+
     /// <summary>Whether a reset has left its rows in another order than that of the baseline.</summary>
     public bool IsReordered { get; set; }
 
@@ -35,7 +39,7 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
         new(table, [], hasValues: true, table.IsSequence ? "it is a new sequence" : FindWhyNotWritable(table));
 
     public static async Task<SavedTable> CaptureAsync(
-        SqlSession session, Table table, bool restoresRowOrder, CancellationToken cancellationToken)
+        SqlSession session, Table table, bool restoresRowOrder, AdvancingCounters? counters, CancellationToken cancellationToken)
     {
         var whyNotWritable = FindWhyNotWritable(table);
         var hasValues = whyNotWritable is null && table.Size <= MaxSize;
@@ -49,14 +53,31 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
             return new SavedTable(table, [.. ranges.Rows], hasValues, whyNotWritable) { Ranges = ranges };
         }
 
-        if (!table.IsSequence || !hasValues || Math.Abs(GetIncrement(table, rows[0])) == 1)
+        if (!table.IsSequence || !hasValues)
         {
             return new SavedTable(table, rows, hasValues, whyNotWritable);
         }
 
+        AdvancingSequence? advancing = null;
+        var increment = GetNumber(table, rows[0], "increment");
+        if (Int128.Abs(increment) == 1)
+        {
+            if (counters is null || GetNumber(table, rows[0], "cycle_option") != 0)
+            {
+                return new SavedTable(table, rows, hasValues, whyNotWritable);
+            }
+
+            var last = GetNumber(table, rows[0], increment > 0 ? "maximum_value" : "minimum_value");
+            advancing = new AdvancingSequence(table.Name, counters, increment, GetNumber(table, rows[0], "next_not_cached_value"), last);
+        }
+
         table = table with { Columns = [.. table.Columns.Where(column => column.Name is not ("next_not_cached_value" or "cycle_count"))] };
         rows = await TableRows.ReadAsync(session, table, withValues: false, cancellationToken).ConfigureAwait(false);
-        return new SavedTable(table, rows, hasValues: false, "it is a sequence with other options now") { KeepsPosition = true };
+        return new SavedTable(table, rows, hasValues: false, "it is a sequence with other options now")
+        {
+            KeepsPosition = true,
+            Advancing = advancing,
+        };
     }
 
     /// <summary>Compares the table with the baseline, with and without uncommitted changes: either may be what remains.</summary>
@@ -159,8 +180,8 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
         _ => null,
     };
 
-    private static decimal GetIncrement(Table sequence, Row row) => decimal.Parse(
-        Encoding.ASCII.GetString(row.Values[sequence.Columns.Index().First(column => column.Item.Name == "increment").Index]!),
+    private static Int128 GetNumber(Table sequence, Row row, string name) => Int128.Parse(
+        Encoding.ASCII.GetString(row.Values[sequence.Columns.Index().First(column => column.Item.Name == name).Index]!),
         CultureInfo.InvariantCulture);
 }
 

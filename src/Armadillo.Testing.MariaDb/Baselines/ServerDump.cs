@@ -28,7 +28,7 @@ internal static partial class ServerDump
         """;
 
     public static async Task<IReadOnlyList<string>> CreateAsync(
-        ServerContext server, IReadOnlyList<Table> excluded, CancellationToken cancellationToken)
+        ServerContext server, IReadOnlyList<Table> excluded, bool withCounters, CancellationToken cancellationToken)
     {
         var clients = new ClientPrograms(server);
 
@@ -53,12 +53,12 @@ internal static partial class ServerDump
         // An error about one object, such as a view whose table is gone, describes the state too.
         return dump.Output.Length == 0 && !dump.Error.Contains("Unknown database", StringComparison.Ordinal)
             ? throw new IOException($"{server.Product.Dump} failed for {server.Instance.Name}: {dump.Error}")
-            : [.. AddOwners(GetLines(dump.Output)), .. dump.Error.Split('\n'), .. GetLines(settings)];
+            : [.. AddOwners(GetLines(dump.Output), withCounters), .. dump.Error.Split('\n'), .. GetLines(settings)];
     }
 
     private static string[] GetLines(byte[] output) => Encoding.UTF8.GetString(output).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    private static IEnumerable<string> AddOwners(string[] lines)
+    private static IEnumerable<string> AddOwners(string[] lines, bool withCounters)
     {
         var (database, owner, keepsPosition) = ("", "", false);
         foreach (var line in lines)
@@ -70,12 +70,14 @@ internal static partial class ServerDump
             else if (Definition().Match(line) is { Success: true } definition)
             {
                 owner = definition.Groups["name"].Value;
-                keepsPosition = SequenceWithBlocks().IsMatch(line);
+                keepsPosition = SequenceWithBlocks().IsMatch(line)
+                    || (!withCounters && line.StartsWith("CREATE SEQUENCE ", StringComparison.Ordinal));
             }
 
             if (!keepsPosition || !line.Contains(" SETVAL(", StringComparison.Ordinal))
             {
-                yield return $"{database}.{owner}: {EndOfBody().Replace(line, ";;")}";
+                var text = withCounters ? line : Counter().Replace(line, "");
+                yield return $"{database}.{owner}: {EndOfBody().Replace(text, ";;")}";
             }
         }
     }
@@ -88,6 +90,9 @@ internal static partial class ServerDump
     /// <summary>Whether MySQL keeps the semicolon after a body depends on how the statement was sent.</summary>
     [GeneratedRegex(@"[; ]*(\*/)? ?;;$", RegexOptions.ExplicitCapture | RegexOptions.RightToLeft)]
     private static partial Regex EndOfBody();
+
+    [GeneratedRegex(@"(?<=^\).* ENGINE=\w+) AUTO_INCREMENT=\d+")]
+    private static partial Regex Counter();
 
     [GeneratedRegex("^CREATE SEQUENCE .* increment by (?!-?1 )")]
     private static partial Regex SequenceWithBlocks();

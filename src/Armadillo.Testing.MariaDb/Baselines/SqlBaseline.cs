@@ -1,6 +1,7 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
+using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
 
@@ -44,7 +45,7 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
         WriteCounter.ReadAsync(Connection, cancellationToken);
 
     public sealed override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
-        ServerDump.CreateAsync(Server, Databases?.Rows.Excluded ?? [], cancellationToken);
+        ServerDump.CreateAsync(Server, Databases?.Rows.Excluded ?? [], withCounters: AdvancingCounters is null, cancellationToken);
 
     protected static async Task<HashSet<string>> ReadPreparedTransactionsAsync(SqlSession session, CancellationToken cancellationToken)
     {
@@ -57,12 +58,15 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
     protected Task FlushTablesAsync(SqlSession session, CancellationToken cancellationToken) =>
         all.FlushTablesAsync(session, cancellationToken);
 
+    protected Task FlushLogsAsync(SqlSession session, CancellationToken cancellationToken) =>
+        all.FlushLogsAsync(session, cancellationToken);
+
     protected async Task<Activity> ReadActivityAsync(SqlSession session, CancellationToken cancellationToken) =>
         (await Activity.ReadAsync(session, cancellationToken).ConfigureAwait(false)).LeaveOutFlushes(all.Flushes);
 
     protected async Task CaptureDatabasesAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        Databases = _captured = await SavedDatabases.CaptureAsync(session, Server, RestoresRowOrder, cancellationToken)
+        Databases = _captured = await SavedDatabases.CaptureAsync(session, Server, RestoresRowOrder, AdvancingCounters, cancellationToken)
             .ConfigureAwait(false);
         Warn(Server.Exclusions.DescribeUnmatched(
             [.. Databases.Rows.Excluded.SelectMany(table => new[] { table.Name.Name, $"{table.Name}" })]));
@@ -82,6 +86,25 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
             {
                 NoteCost($"table {saved.Table.Name} was scanned", time);
             }
+        }
+    }
+
+    /// <summary>Records how far the counters have come if they keep advancing. Call this before the slow path.</summary>
+    protected async Task RememberCountersAsync(CancellationToken cancellationToken)
+    {
+        if (AdvancingCounters is null)
+        {
+            return;
+        }
+
+        try
+        {
+            var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
+            await Databases.Counters.ObserveAsync(session, cancellationToken).ConfigureAwait(false);
+        }
+        catch (MySqlException)
+        {
+            // The slow path must work from any state. The positions after the test before still hold.
         }
     }
 

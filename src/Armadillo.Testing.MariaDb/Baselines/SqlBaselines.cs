@@ -40,5 +40,11 @@ internal sealed class SqlBaselines(Topology topology, ServerContext server, Time
         return session.ExecuteAsync("FLUSH LOCAL TABLES", cancellationToken);
     }
 
+    public Task FlushLogsAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        Flushes++;
+        return session.ExecuteAsync("FLUSH LOCAL ENGINE LOGS", cancellationToken);
+    }
+
     public ValueTask DisposeAsync() => Connection.DisposeAsync();
 }

@@ -50,6 +50,7 @@ internal abstract class WholeServerBaseline : SqlBaseline
 
     public sealed override async Task RestoreAsync(CancellationToken cancellationToken)
     {
+        await RememberCountersAsync(cancellationToken).ConfigureAwait(false);
         var positions = await ReadKeptPositionsAsync(cancellationToken).ConfigureAwait(false);
         await Connection.DisposeAsync().ConfigureAwait(false);
         await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
@@ -103,6 +104,12 @@ internal abstract class WholeServerBaseline : SqlBaseline
         _variables = await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         _preparedTransactions = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);
         await Locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
+        if (Databases.Rows.Sequences.Any())
+        {
+            // No commit writes the row of a new sequence to the log, and a copy without that row cannot be read.
+            await FlushLogsAsync(session, cancellationToken).ConfigureAwait(false);
+        }
+
         await SaveDataDirectoryAsync(["ibtmp1"], cancellationToken).ConfigureAwait(false);
         await MarkAsync(cancellationToken).ConfigureAwait(false);
     }

@@ -40,6 +40,7 @@ internal sealed class ServerLaunch(ServerOptions options)
         {
             Scheme = "mysql",
             CreateProtocol = static () => new MariaDbProtocol(),
+            IsRoutineLogLine = static line => line.Contains(" [Note] ", StringComparison.Ordinal),
             Questions = answers => answers.Count == 0 ? questions : [],
             Arguments = plan =>
             [

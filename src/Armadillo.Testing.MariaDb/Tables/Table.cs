@@ -13,7 +13,10 @@ internal sealed record Table(TableName Name, string Type, string Engine, IReadOn
 
     public bool HasPrimaryKey { get; init; }
 
-    public bool HasAutoIncrement { get; init; }
+    public bool HasAutoIncrement => AutoIncrementType is not null;
+
+    /// <summary>The <c>DATA_TYPE</c> of its <c>AUTO_INCREMENT</c> column; null when it has none.</summary>
+    public string? AutoIncrementType { get; init; }
 
     /// <summary>The estimated size of its rows in bytes.</summary>
     public long Size { get; init; }

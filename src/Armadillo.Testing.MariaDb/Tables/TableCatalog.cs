@@ -50,7 +50,8 @@ internal static class TableCatalog
         {
             Size = size,
             HasPrimaryKey = rows.Exists(row => row.Key == "PRI"),
-            HasAutoIncrement = rows.Exists(row => row.Extra.Contains("auto_increment", StringComparison.Ordinal)),
+            AutoIncrementType = rows.Where(row => row.Extra.Contains("auto_increment", StringComparison.Ordinal))
+                .Select(row => row.Type).FirstOrDefault(),
             HasTransactionHistory = rows.Exists(row => row.IsPeriod && row.Type == "bigint"),
         };
         var stored = rows.Where(row => (row.Generated == "NEVER" || row.IsPeriod) && !IsBookkeeping(name, row.Name));

@@ -42,7 +42,10 @@ internal sealed class MongoDbRecords(MongoDbServer server, TestMongoDb? isolated
             foreach (var document in await primary.ReadAsync(name.Database, find, cancellationToken).ConfigureAwait(false))
             {
                 // An update appends new fields, so their order only shows which update came first.
-                table.Add(new BsonDocument(document.OrderBy(field => field.Name, StringComparer.Ordinal)).ToJson(_json));
+                var sorted = new BsonDocument(document.OrderBy(field => field.Name, StringComparer.Ordinal));
+
+                // The Ignore patterns of sweeps name the fields of extended JSON, so only the report of a failed test differs.
+                table.Add((records.IsComparedAcrossReset ? FormatGuids(sorted) : sorted).ToJson(_json));
             }
         }
 
@@ -61,4 +64,15 @@ internal sealed class MongoDbRecords(MongoDbServer server, TestMongoDb? isolated
 
         return graph;
     }
+
+    /// <summary>The legacy subtype does not say its byte order, so it is read as the C# driver writes it.</summary>
+    private static BsonValue FormatGuids(BsonValue value) => value switch
+    {
+        BsonBinaryData { SubType: BsonBinarySubType.UuidStandard or BsonBinarySubType.UuidLegacy, Bytes.Length: 16 } binary =>
+            new BsonString(new Guid(binary.Bytes, bigEndian: binary.SubType == BsonBinarySubType.UuidStandard).ToString()),
+        BsonDocument document => new BsonDocument { AllowDuplicateNames = true }
+            .AddRange(document.Select(field => new BsonElement(field.Name, FormatGuids(field.Value)))),
+        BsonArray array => new BsonArray(array.Select(FormatGuids)),
+        _ => value,
+    };
 }

@@ -68,6 +68,7 @@ internal static class MongoDbTopologyBuilder
             Readiness = isListening.Then(spec.Members == 1 ? ReplicaSet.FormedAlone : Condition.Tcp()),
             Leader = ReplicaSet.IsPrimary,
             LeaderMayChange = true,
+            IsRoutineLogLine = static line => line.Contains("\"s\":\"I\"", StringComparison.Ordinal),
             IsImportantLogLine = static line => line.Contains("\"s\":\"F\"", StringComparison.Ordinal)
                 || line.Contains("Too many open files", StringComparison.Ordinal),
         };

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Records;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
@@ -39,6 +40,9 @@ internal sealed class DatabaseBaseline(
     /// <summary>Is called when the schema needs the slow path, with whether there are new tables.</summary>
     public required Action<bool> NoteSchemaChange { get; init; }
 
+    /// <summary>Null when the reset restores the sequences.</summary>
+    public AdvancingCounters? Counters { get; init; }
+
     /// <summary>The highest OID of its objects at the capture.</summary>
     public uint LastObjectId { get; private set; }
 
@@ -60,6 +64,8 @@ internal sealed class DatabaseBaseline(
     /// <summary>Those of the baseline: a sequence that a test has created or altered is undone with the schema.</summary>
     private IEnumerable<Relation> BlockSequences => _capturedRelations.Where(relation => relation.Kind == RelationKind.BlockSequence);
 
+    private AdvancingSequences? Advancing => field ??= Counters is null ? null : new AdvancingSequences(Counters, name, _sequences);
+
     public async Task CaptureAsync(WalReader wal, CancellationToken cancellationToken)
     {
         var lent = await server.KeptConnections.BorrowAsync(name, cancellationToken).ConfigureAwait(false);
@@ -80,6 +86,11 @@ internal sealed class DatabaseBaseline(
         await _unwritable.CaptureAsync(connection, _relations, cancellationToken).ConfigureAwait(false);
         var sequences = _relations.Where(IsSequence).Concat(BlockSequences);
         await _sequences.SaveAsync(connection, sequences, cancellationToken).ConfigureAwait(false);
+        if (Advancing is not null)
+        {
+            await Advancing.ObserveSeedsAsync(connection, _relations.Where(IsSequence), cancellationToken).ConfigureAwait(false);
+        }
+
         lent.Complete();
     }
 
@@ -98,14 +109,20 @@ internal sealed class DatabaseBaseline(
         _rows.LargeTables.ForEach(table => table.OnRestarted());
     }
 
-    /// <summary>Remembers how far the block sequences have advanced, before the slow path discards the database.</summary>
-    public async Task RememberBlockSequencesAsync(CancellationToken cancellationToken)
+    /// <summary>Remembers how far the sequences have advanced, before the slow path discards the database.</summary>
+    public async Task RememberSequencesAsync(CancellationToken cancellationToken)
     {
-        if (BlockSequences.Any())
+        if (BlockSequences.Any() || (Advancing is not null && _relations.Exists(IsSequence)))
         {
             var connection = await server.Access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
             await using var closesConnection = connection.ConfigureAwait(false);
             await _sequences.KeepAheadAsync(connection, BlockSequences, cancellationToken).ConfigureAwait(false);
+            if (Advancing is not null)
+            {
+                // The reason for the slow path may be a transaction that holds a lock.
+                await connection.ExecuteAsync(["SET lock_timeout = '500ms'"], cancellationToken).ConfigureAwait(false);
+                await Advancing.ObserveAsync(connection, _relations.Where(IsSequence), cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 
@@ -167,6 +184,11 @@ internal sealed class DatabaseBaseline(
 
         var files = wal.IsAvailable ? wal.Take(id) : [WalReader.AnyFile];
         files.UnionWith(_relations.Where(relation => !relation.IsLogged).Select(relation => relation.File));
+        if (Advancing is not null)
+        {
+            files.UnionWith(_relations.Where(IsSequence).Where(Advancing.IsBehind).Select(sequence => sequence.File));
+        }
+
         if (files.Count == 0 && !BlockSequences.Any())
         {
             return null;
@@ -190,6 +212,11 @@ internal sealed class DatabaseBaseline(
                 // An application that never stops writing: the next reset undoes the rest.
                 wal.Add(id, added.Select(relation => relation.File));
                 break;
+            }
+
+            if (Advancing is not null)
+            {
+                await Advancing.ObserveAsync(connection, added.Where(IsSequence), cancellationToken).ConfigureAwait(false);
             }
 
             await transaction.LockAsync(added, cancellationToken).ConfigureAwait(false);
@@ -297,7 +324,8 @@ internal sealed class DatabaseBaseline(
     {
         var sequences = relations.FindAll(relation => IsSequence(relation) && !transaction.IsBusy(relation));
         var tables = relations.FindAll(relation => !IsSequence(relation));
-        var first = _sequences.BuildRestoreStatements(sequences).Prepend(ResetTransaction.PrepareWriting);
+        var first = _sequences.BuildRestoreStatements(sequences).Concat(Advancing?.BuildAdvanceStatements(sequences) ?? [])
+            .Prepend(ResetTransaction.PrepareWriting);
         await _rows.RestoreAsync(connection, transaction, first, plan, note, cancellationToken).ConfigureAwait(false);
         var storage = await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
 

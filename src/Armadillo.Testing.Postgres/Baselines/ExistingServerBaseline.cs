@@ -31,7 +31,8 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
         List<string> lines = [.. state.Where(entry => entry.Kind == "databases").Select(entry => $"database {entry.Item}")];
         foreach (var database in OpenDatabases)
         {
-            lines.AddRange(await PostgresDump.ReadDatabaseAsync(Server, database.Name, file, cancellationToken).ConfigureAwait(false));
+            lines.AddRange(await PostgresDump.ReadDatabaseAsync(Server, database.Name, RestoresSequences, file, cancellationToken)
+                .ConfigureAwait(false));
         }
 
         return lines;

@@ -52,9 +52,11 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     public override string AdviceOnLostObjects =>
         $"If it creates its tables late or at first use, set {nameof(PostgresSpec.KeepNewObjects)} = true in the {nameof(PostgresSpec)}.";
 
-    public override bool HasAdvancedSequences => _databases.Any(database => database.HasAdvancedSequences);
+    public override bool HasAdvancedSequences => RestoresSequences && _databases.Any(database => database.HasAdvancedSequences);
 
     public override IEnumerable<string> ReorderedTables => _databases.SelectMany(database => database.ReorderedTables);
+
+    protected bool RestoresSequences => AdvancingCounters is null;
 
     protected PostgresServer Server => server;
 
@@ -152,7 +154,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         {
             foreach (var database in _databases)
             {
-                await RememberBlockSequencesAsync(database, cancellationToken).ConfigureAwait(false);
+                await RememberSequencesAsync(database, cancellationToken).ConfigureAwait(false);
             }
 
             await RestoreSnapshotAsync(cancellationToken).ConfigureAwait(false);
@@ -267,7 +269,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
         var file = Path.Combine(StorageDirectory, "dump.sql");
         var testDatabases = SelectTestDatabases(server, _keptDatabases, "datname::text");
-        return await PostgresDump.ReadAsync(server, replica: null, testDatabases, file, cancellationToken).ConfigureAwait(false);
+        return await PostgresDump.ReadAsync(server, replica: null, testDatabases, RestoresSequences, file, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Returns a condition on <c>pg_database</c> that holds for those of the topology.</summary>
@@ -295,11 +298,11 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     /// <summary>Brings back all databases with their OIDs and files. It ends their sessions.</summary>
     protected virtual Task RestoreSnapshotAsync(CancellationToken cancellationToken) => base.RestoreAsync(cancellationToken);
 
-    private static async Task RememberBlockSequencesAsync(DatabaseBaseline database, CancellationToken cancellationToken)
+    private static async Task RememberSequencesAsync(DatabaseBaseline database, CancellationToken cancellationToken)
     {
         try
         {
-            await database.RememberBlockSequencesAsync(cancellationToken).ConfigureAwait(false);
+            await database.RememberSequencesAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (NpgsqlException)
         {
@@ -433,6 +436,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
                 _databases.Add(new DatabaseBaseline(id, name, server, _catalogs, StorageDirectory, RestoresRowOrder, NoteCost)
                 {
                     NoteSchemaChange = NoteSchemaChange,
+                    Counters = AdvancingCounters,
                 });
             }
             else

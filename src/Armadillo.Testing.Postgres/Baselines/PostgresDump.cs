@@ -13,10 +13,12 @@ internal static partial class PostgresDump
     /// <param name="server">The server.</param>
     /// <param name="replica">The replica to dump instead; null for the server itself.</param>
     /// <param name="testDatabaseQuery">Selects the names of the databases that belong to single tests.</param>
+    /// <param name="withPositions">Whether to include the positions of sequences.</param>
     /// <param name="file">A file that may be written and deleted.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static async Task<IReadOnlyList<string>> ReadAsync(
-        PostgresServer server, PostgresReplica? replica, string testDatabaseQuery, string file, CancellationToken cancellationToken)
+        PostgresServer server, PostgresReplica? replica, string testDatabaseQuery, bool withPositions, string file,
+        CancellationToken cancellationToken)
     {
         var client = replica?.Client ?? server.SuperuserClient;
         var access = client.Access;
@@ -32,7 +34,7 @@ internal static partial class PostgresDump
             file,
             writesFile: true,
             cancellationToken).ConfigureAwait(false);
-        var lines = await ReadFileAsync(file, database: "", access, replica is not null, server.Exclusions, cancellationToken)
+        var lines = await ReadFileAsync(file, database: "", access, withPositions, server.Exclusions, cancellationToken)
             .ConfigureAwait(false);
 
         // The dump lacks what is outside of the catalogs.
@@ -42,7 +44,7 @@ internal static partial class PostgresDump
 
     /// <summary>Returns the state of one database, according to <c>pg_dump</c>.</summary>
     public static async Task<IReadOnlyList<string>> ReadDatabaseAsync(
-        PostgresServer server, string database, string file, CancellationToken cancellationToken)
+        PostgresServer server, string database, bool withPositions, string file, CancellationToken cancellationToken)
     {
         await server.Programs.RunAsync(
             server.Instance.Name,
@@ -52,12 +54,12 @@ internal static partial class PostgresDump
             file,
             writesFile: true,
             cancellationToken).ConfigureAwait(false);
-        return await ReadFileAsync(file, database, server.Access, isReplica: false, server.Exclusions, cancellationToken)
+        return await ReadFileAsync(file, database, server.Access, withPositions, server.Exclusions, cancellationToken)
             .ConfigureAwait(false);
     }
 
     private static async Task<List<string>> ReadFileAsync(
-        string file, string database, PostgresAccess access, bool isReplica, ResetExclusions exclusions,
+        string file, string database, PostgresAccess access, bool withPositions, ResetExclusions exclusions,
             CancellationToken cancellationToken)
     {
         var entries = Parse(await File.ReadAllLinesAsync(file, cancellationToken).ConfigureAwait(false), database).ToList();
@@ -67,11 +69,11 @@ internal static partial class PostgresDump
             await RemoveExcludedAsync(entries, access, exclusions, cancellationToken).ConfigureAwait(false);
         }
 
-        // The position of a block sequence is not reset. A replica knows no exact positions, because they are logged in advance.
+        // The position of a block sequence is not reset.
         var blockSequences = entries.Where(entry => entry.Type == "SEQUENCE" && BlockIncrement().IsMatch(entry.Text))
             .Select(entry => (entry.Database, entry.Name)).ToHashSet();
         var lines = entries
-            .Where(entry => entry.Type != "SEQUENCE SET" || (!isReplica && !blockSequences.Contains((entry.Database, entry.Name))))
+            .Where(entry => entry.Type != "SEQUENCE SET" || (withPositions && !blockSequences.Contains((entry.Database, entry.Name))))
             .Select(entry => entry.ToString()).ToList();
 
         // The dump lacks the rows of materialized views.

@@ -87,7 +87,10 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
         var status = await ReplicaStatus.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         var file = Path.Combine(StorageDirectory, "dump.sql");
         var testDatabases = PostgresBaseline.SelectTestDatabases(primary, primary.KeptDatabases, "datname::text");
-        var lines = await PostgresDump.ReadAsync(primary, replica, testDatabases, file, cancellationToken).ConfigureAwait(false);
+
+        // A replica knows no exact positions of sequences, because they are logged in advance.
+        var lines = await PostgresDump.ReadAsync(primary, replica, testDatabases, withPositions: false, file, cancellationToken)
+            .ConfigureAwait(false);
         return [.. lines, $"promoted: {status.IsPromoted}", $"paused: {status.IsPaused}"];
     }
 

@@ -20,6 +20,9 @@ internal sealed class StoredSequences
         }
     }
 
+    /// <summary>Returns the next value of a sequence, negated if it descends; null for a sequence that the baseline lacks.</summary>
+    public Int128? FindProgress(Relation sequence) => _positions.GetValueOrDefault(sequence.Id)?.GetProgress(sequence);
+
     /// <summary>Returns what sets sequences back in a transaction that has restarted them. A restart is enough for new ones.</summary>
     public IEnumerable<string> BuildRestoreStatements(IEnumerable<Relation> sequences) =>
         sequences.Where(sequence => _positions.ContainsKey(sequence.Id)).Select(BuildSetStatement);

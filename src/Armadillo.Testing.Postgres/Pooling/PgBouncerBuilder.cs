@@ -56,6 +56,7 @@ internal static class PgBouncerBuilder
             Readiness = Condition.LogLine("process up").Then(Condition.Tcp()),
             Health = new HealthSpec { Condition = Condition.When("PgBouncer answers", DescribePoolsAsync), Interval = TimeSpan.FromSeconds(1) },
             StartTimeout = startTimeout,
+            IsRoutineLogLine = static line => line.Contains("] LOG ", StringComparison.Ordinal),
             IsImportantLogLine = line => line.Contains(" ERROR ", StringComparison.Ordinal) || line.Contains(" FATAL ", StringComparison.Ordinal),
 
             // The meaning of its signals changed in version 1.23, and none stops it at once with exit code 0 in all versions.

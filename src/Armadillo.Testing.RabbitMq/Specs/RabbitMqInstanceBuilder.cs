@@ -86,6 +86,7 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
 
         // The port is open before the plugins are. An engine in a virtual machine may forward it seconds later.
         Readiness = _plugins.AddCheck(spec.Image is null ? HasStarted : HasStarted.Then(Condition.Tcp())),
+        IsRoutineLogLine = static line => line.Contains(" [info] ", StringComparison.Ordinal),
         IsImportantLogLine = static line => line.Contains(" [error] ", StringComparison.Ordinal),
         Stop = new StopSpec { IsSignalExitClean = true },
     };

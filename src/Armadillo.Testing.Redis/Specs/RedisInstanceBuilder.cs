@@ -46,6 +46,9 @@ internal static partial class RedisInstanceBuilder
         return InstanceSpec.ForExternal(spec.Name, spec.Name, address.Endpoint) with
         {
             CreateProtocol = static () => new RedisProtocol(),
+
+            // The level follows the process, the date and the time. An asterisk marks a notice.
+            IsRoutineLogLine = static line => line.Split(' ', 7) is [_, _, _, _, _, "*", _],
             AcquireLease = (_, token) => RedisLease.AcquireAsync(address, token),
         };
     }

@@ -59,6 +59,8 @@ public sealed class ChangeReportTests
     [InlineData("""{ "CustomerVATRateID": 9, "passenger": "Ann" }""", "CustomerVATRateID=9, passenger=Ann")]
     [InlineData("""{ "password_changed_at": "2026-01-02T03:04:05" }""", "password_changed_at=2026-01-02T03:04:05")]
     [InlineData("""{ "total_tokens": 11, "TokenCount": 2, "pin_attempts": 3 }""", "total_tokens=11, TokenCount=2, pin_attempts=3")]
+    [InlineData("""{ "pass_mark": 60, "PassRate": 0.75, "token_ttl": 30 }""", "pass_mark=60, PassRate=0.75, token_ttl=30")]
+    [InlineData("""{ "pass_mark": "hidden", "pass_code": 1234, "pass": 1234 }""", "pass_mark=***, pass_code=***, pass=***")]
     [InlineData("""{ "key": "ann:tokens_used", "value": 7 }""", "key=ann:tokens_used, value=7")]
     [InlineData("""{ "key": "tokens:ann", "value": 123456 }""", "key=tokens:ann, value=***")]
     [InlineData("""{ "pin_code": 1234, "tokens": [1234], "all_tokens": "a b" }""", "pin_code=***, tokens[0]=***, all_tokens=***")]

@@ -81,6 +81,28 @@ public sealed class FailureOutputTests : IAsyncLifetime
         Assert.Equal(mode == LogSliceMode.Always, output.Contains("attempt 300 of many", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(LogSliceMode.OnFailure, true, false, false)]
+    [InlineData(LogSliceMode.OnFailure, true, true, true)]
+    [InlineData(LogSliceMode.OnFailure, false, false, true)]
+    [InlineData(LogSliceMode.Always, true, false, true)]
+    public async Task Routine_lines_of_healthy_servers_are_left_to_the_bundle(LogSliceMode mode, bool hasBundle, bool crashes, bool isShown)
+    {
+        var prices = Server("prices", "echo INFO accepted; echo WARN slow") with
+        {
+            IsRoutineLogLine = static line => line.StartsWith("INFO", StringComparison.Ordinal),
+        };
+
+        var (_, output) = await FailAsync(
+            crashes ? CrashAsync : TimeOutAsync,
+            options => (options.LogSlices, options.FailureBundles) = (mode, hasBundle),
+            Server("orders", "true"),
+            prices);
+
+        Assert.Contains("| WARN slow", output, StringComparison.Ordinal);
+        Assert.Equal(isShown, output.Contains("| INFO accepted", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task The_logs_are_not_shortened_when_only_they_can_name_the_cause()
     {

@@ -41,6 +41,7 @@ public static class DefaultsLevels
     /// <summary>Adds the setting that selects the level, and the rows of the core. A kit adds its rows beside its section.</summary>
     internal static void AddTo(IServiceCollection services) => services
         .AddArmadilloSection<LevelSetting>("")
+        .AddArmadilloDefault(level: 2, "Tests:AdvanceSequences", "true")
         .AddArmadilloDefault(level: 2, "Tests:AfterCrash", "FreshTopology")
         .AddArmadilloDefault(level: 2, "Tests:Inference", "Off")
         .AddArmadilloDefault(level: 2, "Tests:InstancePerTest", "true")

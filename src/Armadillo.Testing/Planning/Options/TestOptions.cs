@@ -68,6 +68,15 @@ public sealed class TestOptions
     public bool RestoreRowOrder { get; set; }
 
     /// <summary>
+    /// Whether sequences and auto-increment counters keep advancing under a <c>WebFixture</c>, so that no ID of a test is in the
+    /// application's cache already. The reset of any other fixture restores them. Default: false; true at level 2.
+    /// </summary>
+    public bool AdvanceSequences { get; set; }
+
+    /// <summary>Whether the fixture runs an application in the test process for all of its tests.</summary>
+    internal bool HasOwnApplication { get; set; }
+
+    /// <summary>
     /// Whether the baseline includes the startup of an application that one test starts and later tests share. Prefer the fixture's
     /// <c>BaselineApplication</c>. Default: false.
     /// </summary>

@@ -279,6 +279,12 @@ public sealed record InstanceSpec
     /// <summary>Whether a log line is important and shown to the user: errors, warnings, crashes. Default: none is.</summary>
     public Func<string, bool> IsImportantLogLine { get; init; } = static _ => false;
 
+    /// <summary>
+    /// Whether a log line only reports normal work, such as an accepted connection. The output of a failed test leaves such lines to the
+    /// failure bundle, unless an instance has stopped or started during the test. Default: none does.
+    /// </summary>
+    public Func<string, bool> IsRoutineLogLine { get; init; } = static _ => false;
+
     /// <summary>Returns a copy that runs under a wrapper, for example <see cref="LaunchWrapper.Valgrind"/>.</summary>
     public InstanceSpec WithWrapper(LaunchWrapper wrapper) => (wrapper ?? throw new ArgumentNullException(nameof(wrapper))).Wrap(this);
 

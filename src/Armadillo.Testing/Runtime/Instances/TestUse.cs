@@ -14,6 +14,9 @@ internal sealed class TestUse(string topology)
     /// <summary>Whether the calling code creates the resources of a test that runs in parallel only because it shares its data.</summary>
     public AsyncLocal<bool> IsCallerOnSharedData { get; } = new();
 
+    /// <summary>Whether a sweep is resetting the data for its next run.</summary>
+    public bool IsResetBySweep { get; set; }
+
     /// <summary>Whether the last test timed out, so that a server that does not react probably hangs.</summary>
     public bool HasTestTimedOut { get; set; }
 

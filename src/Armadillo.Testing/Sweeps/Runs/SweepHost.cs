@@ -73,7 +73,7 @@ internal sealed class SweepHost(
     public async Task PrepareAsync()
     {
         Cost.AddReset();
-        await resetAsync(cancellationToken).ConfigureAwait(false);
+        await ResetAsync().ConfigureAwait(false);
         if (servers.Topologies.FirstOrDefault(topology => topology.State != TopologyState.Running) is { } replaced)
         {
             throw new InvalidOperationException($"The reset has replaced topology '{replaced.Name}', so the sweep cannot go on.");
@@ -159,4 +159,18 @@ internal sealed class SweepHost(
 
     /// <summary>Returns the mask with the secrets of new files, for a report that cuts or wraps many texts.</summary>
     public SecretMask GetMask() => servers.GetMask();
+
+    private async Task ResetAsync()
+    {
+        var uses = servers.Topologies.Select(topology => topology.Parts.Use).ToList();
+        uses.ForEach(use => use.IsResetBySweep = true);
+        try
+        {
+            await resetAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            uses.ForEach(use => use.IsResetBySweep = false);
+        }
+    }
 }

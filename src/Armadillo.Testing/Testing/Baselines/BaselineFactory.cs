@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Baselines;
 
@@ -8,6 +10,7 @@ internal sealed class BaselineFactory(Topology topology, IEnumerable<KitBaseline
     /// <summary>How often each server has taken the slow path, and how often it had when each baseline last matched it.</summary>
     private readonly Dictionary<Instance, int> _restoreCounts = [];
     private readonly Dictionary<ServerBaseline, int> _knownRestoreCounts = [];
+    private readonly ConcurrentDictionary<Instance, ConcurrentDictionary<string, CounterMark>> _counterMarks = [];
     private int _generation;
 
     public Topology Topology => topology;
@@ -21,6 +24,15 @@ internal sealed class BaselineFactory(Topology topology, IEnumerable<KitBaseline
     {
         List<ServerBaseline> servers = [.. kits.SelectMany(kit => kit.Create())];
         servers.ForEach(server => server.RestoresRowOrder = options.RestoreRowOrder);
+        if (options is { AdvanceSequences: true, HasOwnApplication: true })
+        {
+            foreach (var server in servers)
+            {
+                var marks = _counterMarks.GetOrAdd(server.Instance, static _ => []);
+                server.AdvancingCounters = new AdvancingCounters(marks, () => GetCounterReset(server));
+            }
+        }
+
         return servers;
     }
 
@@ -65,4 +77,12 @@ internal sealed class BaselineFactory(Topology topology, IEnumerable<KitBaseline
     }
 
     public void Forget(ServerBaseline server) => _knownRestoreCounts.Remove(server);
+
+    private CounterReset GetCounterReset(ServerBaseline server) => server switch
+    {
+        { HasOnlyFastPath: true } => CounterReset.Checkpoint,
+        { PrecedesSeed: true } => CounterReset.NextSeed,
+        _ when topology.Parts.Use.IsResetBySweep => CounterReset.NextRunOfSweep,
+        _ => CounterReset.NextTest,
+    };
 }

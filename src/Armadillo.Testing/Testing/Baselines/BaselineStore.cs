@@ -55,6 +55,7 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
     public void Branch(Topology topology)
     {
         _origin = Get(topology);
+        _origin.SetPrecedesSeed(true);
         _ofFixture = _origin.CreateSibling();
         _ofFixture.ForgetStartup();
         _active = null;
@@ -66,6 +67,7 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
         if (_origin is not null)
         {
             _ofFixture!.Delete();
+            _origin.SetPrecedesSeed(false);
             _ofFixture = _origin;
             _origin = null;
         }

@@ -134,6 +134,15 @@ internal sealed class TopologyBaseline
         HasOnlyFixtureData = hasOnlyFixtureData;
     }
 
+    /// <summary>Sets <see cref="ServerBaseline.PrecedesSeed"/> for all servers.</summary>
+    public void SetPrecedesSeed(bool precedesSeed)
+    {
+        foreach (var server in Servers)
+        {
+            server.PrecedesSeed = precedesSeed;
+        }
+    }
+
     /// <summary>Keeps a provisional baseline, whatever has happened since its capture.</summary>
     public void MakeFinal() => State = BaselineState.Final;
 

@@ -16,6 +16,14 @@ internal sealed partial class SecretFields(RecordTable table, IReadOnlyList<Fiel
         "tries", "usage", "version",
     ];
 
+    /// <summary>Units and measures, as in <c>pass_mark</c> or <c>token_lifetime_days</c>.</summary>
+    private static readonly HashSet<string> _measuringWords =
+    [
+        "age", "amount", "days", "duration", "fee", "grade", "hours", "level", "lifetime", "mark", "marks", "minutes", "percent",
+        "percentage", "points", "price", "quantity", "rate", "ratio", "score", "seconds", "size", "status", "strength", "threshold",
+        "timeout", "ttl", "type", "year",
+    ];
+
     /// <summary>With one of these words, "tokens" are credentials and not a quantity.</summary>
     private static readonly HashSet<string> _kindsOfToken =
     [
@@ -44,7 +52,7 @@ internal sealed partial class SecretFields(RecordTable table, IReadOnlyList<Fiel
         return IsValue(field) && (NamesSecret(table.Name) || !_secretNames.TrueForAll(name => IsCount(name, value)));
     }
 
-    /// <summary>A PIN is a number too, so the last part of the name must say that it counts. An element of an array never does.</summary>
+    /// <summary>A PIN is a number too, so the last part of the name must count or measure. An element of an array never does.</summary>
     private static bool IsCount(string name, string value)
     {
         if (name.EndsWith(']') || !Number().IsMatch(value) || SecretNames.IsSecret(name))
@@ -54,7 +62,7 @@ internal sealed partial class SecretFields(RecordTable table, IReadOnlyList<Fiel
 
         var words = Word().Matches(name.Split('.', ':', '/')[^1]).Select(word => word.Value.ToLowerInvariant()).ToList();
         var countsTokens = words.Contains("tokens") && !words.Exists(_kindsOfToken.Contains);
-        return countsTokens || (words is [.., var last] && _countingWords.Contains(last));
+        return countsTokens || (words is [.., var last] && (_countingWords.Contains(last) || _measuringWords.Contains(last)));
     }
 
     private static bool IsValue(string field) => Word().Matches(field.Split('.', '[')[0]) is [.., var last]

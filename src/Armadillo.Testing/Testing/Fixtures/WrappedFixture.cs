@@ -129,6 +129,7 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         var system = new SystemSpec(servers);
         SystemSettings.AddSections(services, system);
         ((ITopologySpec)system).AddServices(services);
+        services.Configure<TestOptions>(static options => options.HasOwnApplication = true);
         _kitServices = [.. services];
     }
 

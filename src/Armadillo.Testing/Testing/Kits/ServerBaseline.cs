@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Network;
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing.Kits;
@@ -70,6 +71,15 @@ public abstract class ServerBaseline
 
     /// <summary>The value of <see cref="TestOptions.RestoreRowOrder"/>. Set before the capture.</summary>
     protected internal bool RestoresRowOrder { get; internal set; }
+
+    /// <summary>
+    /// Implements <see cref="TestOptions.AdvanceSequences"/>; null when the reset restores all counters. Set before the capture.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    protected internal AdvancingCounters? AdvancingCounters { get; internal set; }
+
+    /// <summary>Whether this is the state before the seed of a fixture, to which only the handover returns.</summary>
+    internal bool PrecedesSeed { get; set; }
 
     /// <summary>Whether an application that uses the server is running, as an instance or in the test process.</summary>
     /// <remarks>

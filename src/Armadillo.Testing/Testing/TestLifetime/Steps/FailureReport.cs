@@ -86,7 +86,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         var isExplained = lease.Crash is not null || end.FailureChain.Any(failure => failure is IExplainedFailure { IsExplained: true });
         var isBrief = Options.FailureBundles && isExplained;
         var quoted = new QuotedLines(Topology, [.. end.FailureChain, .. end.Problems.All]);
-        return _logs?.ToText(isBrief ? MaxBriefLogCharacters : Options.MaxLogCharacters, quoted);
+        return _logs?.ToText(isBrief ? MaxBriefLogCharacters : Options.MaxLogCharacters, quoted, omitsRoutine: Options.FailureBundles);
     }
 
     private async Task<string?> DescribeUsageAsync() => _usage is null ? null : await _usage.DescribeAsync().ConfigureAwait(false);

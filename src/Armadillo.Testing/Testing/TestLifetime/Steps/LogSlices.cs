@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
@@ -15,7 +16,9 @@ internal sealed class LogSlices(Topology topology)
     private const string Indent = " | ";
 
     private readonly List<(Instance Instance, LogMark Mark)> _marks = [.. topology.Instances.Select(i => (i, i.Log.Mark()))];
+    private readonly List<(InstanceState State, object? Run)> _statesAtStart = ListStates(topology);
     private List<(Instance Instance, LogSlice Slice)>? _slices;
+    private bool _wasUndisturbed;
 
     /// <summary>Ends the slices at the current end of the logs. Otherwise they end when they are first formatted.</summary>
     public void End() => _slices ??= Read();
@@ -23,10 +26,13 @@ internal sealed class LogSlices(Topology topology)
     /// <summary>Returns the slices as text; empty when there is no line to show.</summary>
     /// <param name="limit">Maximum number of characters without headings.</param>
     /// <param name="quoted">The lines to leave out; null for none.</param>
-    public string ToText(int limit, QuotedLines? quoted)
+    /// <param name="omitsRoutine">Whether to leave out the routine lines if no instance has stopped or started.</param>
+    public string ToText(int limit, QuotedLines? quoted, bool omitsRoutine = false)
     {
         var slices = (_slices ??= Read())
             .Select(s => (s.Instance, s.Slice, Lines: quoted?.RemoveFrom(s.Slice.Lines, s.Instance) ?? s.Slice.Lines))
+            .Select(s => (s.Instance, s.Slice, UnquotedCount: s.Lines.Count,
+                Lines: omitsRoutine && _wasUndisturbed ? RemoveRoutine(s.Lines, s.Instance) : s.Lines))
             .Where(s => s.Lines.Count > 0).ToList();
         if (slices.Count == 0)
         {
@@ -36,18 +42,35 @@ internal sealed class LogSlices(Topology topology)
         var total = slices.Sum(s => s.Lines.Sum(l => (long)l.Text.Length + Indent.Length));
         var share = total <= limit ? int.MaxValue : limit / slices.Count;
         var text = new StringBuilder();
-        foreach (var (instance, slice, lines) in slices)
+        foreach (var (instance, slice, unquotedCount, lines) in slices)
         {
-            AppendHeading(text, instance, slice, isPartlyQuoted: lines.Count < slice.Lines.Count);
+            AppendHeading(text, instance, slice, isPartlyQuoted: unquotedCount < slice.Lines.Count, unquotedCount - lines.Count);
             AppendSlice(text, instance, slice with { Lines = lines }, share);
         }
 
         return text.ToString();
     }
 
+    private static List<(InstanceState State, object? Run)> ListStates(Topology topology) =>
+        [.. topology.Instances.Select(instance => (instance.State, (object?)instance.GetLastRun()))];
+
+    private static IReadOnlyList<LogLine> RemoveRoutine(IReadOnlyList<LogLine> lines, Instance instance)
+    {
+        try
+        {
+            return [.. lines.Where(line => !instance.Plan.Spec.IsRoutineLogLine(line.Text) || instance.Parts.IsImportant(line))];
+        }
+        catch (Exception e)
+        {
+            instance.Parts.Note($"{nameof(InstanceSpec.IsRoutineLogLine)} threw {e.GetType().Name}: {e.Message}");
+            return lines;
+        }
+    }
+
     private List<(Instance Instance, LogSlice Slice)> Read()
     {
         topology.Parts.Secrets.AddFiles();
+        _wasUndisturbed = ListStates(topology).SequenceEqual(_statesAtStart);
 
         // Those that the test has added are read from their beginning.
         var added = topology.Instances.Except(_marks.Select(m => m.Instance))
@@ -55,7 +78,7 @@ internal sealed class LogSlices(Topology topology)
         return [.. _marks.Concat(added).Select(m => (m.Instance, m.Instance.Log.ReadSince(m.Mark, MaxReadLength)))];
     }
 
-    private void AppendHeading(StringBuilder text, Instance instance, LogSlice slice, bool isPartlyQuoted)
+    private void AppendHeading(StringBuilder text, Instance instance, LogSlice slice, bool isPartlyQuoted, int routineCount)
     {
         text.Append(CultureInfo.InvariantCulture, $"--- {topology.Name} {instance.Name} logged {slice.Lines.Count} lines");
         if (slice.SkippedBytes > 0)
@@ -64,6 +87,11 @@ internal sealed class LogSlices(Topology topology)
         }
 
         text.Append(isPartlyQuoted ? ", here without what the failure message shows" : "");
+        if (routineCount > 0)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"; the bundle has the {routineCount} routine ones");
+        }
+
         var path = slice.Lines.Select(line => line.Source).Distinct().ToList() switch
         {
             [LogSource.Output] => instance.Log.StandardOutputPath,

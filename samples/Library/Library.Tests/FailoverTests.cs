@@ -7,7 +7,7 @@ namespace Library.Tests;
 public sealed class LibraryHost() : WebFixture<Program>(
     new ClusterSpec { Name = "Library", Migrations = [ArangoMigration.FromDirectory("data")], DbServers = 3, FastFailover = true });
 
-public sealed class FailoverTests(LibraryHost library, ArangoCluster cluster) : IClassFixture<LibraryHost>
+public sealed class FailoverTests(LibraryHost library, ArangoCluster cluster)
 {
     [Fact]
     public async Task Loans_survive_the_loss_of_their_leader()

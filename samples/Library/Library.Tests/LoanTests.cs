@@ -3,11 +3,11 @@ using System.Net.Http.Json;
 
 namespace Library.Tests;
 
-/// <summary>Each test starts with the documents of the folder data. Classes that run in parallel have a server each.</summary>
+/// <summary>Each test starts with the documents of the folder data. One application serves all classes.</summary>
 public sealed class LibraryServer() : WebFixture<Program>(
     new SingleServerSpec { Name = "Library", Migrations = [ArangoMigration.FromDirectory("data")] });
 
-public sealed class LoanTests(LibraryServer library) : IClassFixture<LibraryServer>
+public sealed class LoanTests(LibraryServer library)
 {
     [Theory]
     [InlineData("ann", "bob")]
@@ -21,7 +21,7 @@ public sealed class LoanTests(LibraryServer library) : IClassFixture<LibraryServ
     }
 }
 
-public sealed class MemberTests(LibraryServer library, ArangoServer server) : IClassFixture<LibraryServer>
+public sealed class MemberTests(LibraryServer library, ArangoServer server)
 {
     [Fact]
     public async Task A_member_sees_the_seeded_loan_and_a_new_one()

@@ -16,7 +16,7 @@ public sealed class StoreFixture() : WebFixture<StoreContext>(new PostgresSpec {
     }
 }
 
-public sealed class OrderListTests(StoreFixture store, ITestOutputHelper output) : IClassFixture<StoreFixture>
+public sealed class OrderListTests(StoreFixture store, ITestOutputHelper output)
 {
     private readonly HttpClient _client = store.CreateClient();
 

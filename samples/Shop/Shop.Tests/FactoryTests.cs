@@ -4,7 +4,7 @@ using System.Net.Http.Json;
 namespace Shop.Tests;
 
 /// <summary>Beside a web fixture, a <see cref="TestDatabase"/> is the database of its application.</summary>
-public sealed class FactoryTests(ShopHost shop, TestDatabase database) : IClassFixture<ShopHost>
+public sealed class FactoryTests(ShopHost shop, TestDatabase database)
 {
     [Theory]
     [InlineData("tea", 3, HttpStatusCode.Created)]

@@ -7,7 +7,7 @@ namespace Shop.Tests;
 public sealed class ShopHost() : WebFixture<Program>(
     new PostgresSpec { Name = "Shop", Migrations = [.. SqlMigration.FromDirectory("migrations")] });
 
-public sealed class HostTests(ShopHost host) : IClassFixture<ShopHost>
+public sealed class HostTests(ShopHost host)
 {
     [Theory]
     [InlineData("tea")]

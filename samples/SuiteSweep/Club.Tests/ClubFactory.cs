@@ -8,6 +8,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Club.Tests;
 
+/// <summary>
+/// A sweep takes far longer than a start, so this suite runs parallel applications, with <c>IClassFixture</c>. Most suites need only one.
+/// </summary>
 public sealed class ClubFactory() : WebFixture<Database>(
     new PostgresSpec { Name = "Club", Migrations = [SqlMigration.FromFile("schema.sql")] })
 {

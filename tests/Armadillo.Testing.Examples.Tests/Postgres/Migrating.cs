@@ -51,7 +51,7 @@ public sealed class MigratesAtStartupTests
 public sealed class ShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" });
 #endregion
 
-public sealed class OwnResetTests(ShopHost shop) : IClassFixture<ShopHost>
+public sealed class OwnResetTests(ShopHost shop)
 {
     [Fact]
     public async Task A_reset_removes_the_order()
@@ -66,7 +66,7 @@ public sealed class OwnResetTests(ShopHost shop) : IClassFixture<ShopHost>
 }
 
 #region docs/start/migrating.md
-public sealed class OrderTests(ShopHost shop) : IClassFixture<ShopHost>
+public sealed class OrderTests(ShopHost shop)
 {
     [Fact]
     public async Task A_deadlock_is_a_server_error()

@@ -6,7 +6,7 @@ namespace Examples.Postgres.OneApplication;
 #region docs/servers/applications.md
 public sealed class ShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" });
 
-public sealed class OrderTests(ShopHost shop) : IClassFixture<ShopHost>
+public sealed class OrderTests(ShopHost shop)
 {
     [Fact]
     public async Task There_is_no_order_yet() => Assert.Equal("0", await shop.CreateClient().GetStringAsync("/orders"));

@@ -11,7 +11,7 @@ public class ShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop", 
 #endregion
 
 #region docs/sweeps/tutorial.md
-public sealed class VoucherTests(ShopHost shop) : IClassFixture<ShopHost>
+public sealed class VoucherTests(ShopHost shop)
 {
     private readonly HttpClient _client = shop.CreateClient();
 

@@ -107,6 +107,7 @@ public abstract class SharedScenarioTests(SuiteRun run)
     public void A_web_fixture_keeps_its_startup_and_logs_to_the_test()
     {
         Assert.Equal(["Passed", "Passed"], run.GetOutcomes("WebApplications."));
+        Assert.All(run.GetOutcomes("SecondWebClass."), outcome => Assert.Equal("Passed", outcome));
         Assert.Contains("/notes/second", run["WebApplications.B_finds_the_baseline"].Output, StringComparison.Ordinal);
     }
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Tests.Baselines;
 
@@ -17,11 +18,13 @@ public sealed class FixtureObjectTests
         CheckAsync<WithStream>(sharesServers: false, fixture => fixture.Stream);
 
     [Fact]
-    public Task So_does_an_assigned_callback_into_the_fixture() => CheckAsync<WithCallback>(sharesServers: false, fixture => fixture.Send);
+    public Task A_callback_into_the_fixture_is_shared_with_a_warning() => CheckWarningAsync<WithCallback>(fixture => fixture.Send);
 
     [Fact]
-    public Task So_does_an_assigned_fake_that_has_a_list_of_the_fixture() =>
-        CheckAsync<WithFake>(sharesServers: false, fixture => fixture.Mailer?.Sent);
+    public Task So_is_an_assigned_fake_that_has_a_list_of_the_fixture() => CheckWarningAsync<WithFake>(fixture => fixture.Mailer);
+
+    [Fact]
+    public Task So_is_an_assigned_object_that_has_a_disposable_fixture() => CheckWarningAsync<WithRepository>(fixture => fixture.Books);
 
     [Fact]
     public Task Seeded_items_are_copied_into_the_list_of_each_fixture() => CheckAsync<WithRecords>(sharesServers: true, fixture =>
@@ -42,6 +45,34 @@ public sealed class FixtureObjectTests
         Assert.Empty(problems);
         Assert.All([tests.Fixture, second], fixture => Assert.NotNull(getObject(fixture)));
         Assert.NotSame(getObject(tests.Fixture), getObject(second));
+    }
+
+    private static async Task CheckWarningAsync<TFixture>(Func<TFixture, object?> getObject)
+        where TFixture : Library, new()
+    {
+        var warnings = new List<string>();
+        await using var tests = new TestSeries<TFixture>(() => new(), new AssemblyRun(static _ => { }) { Warn = warnings.Add });
+        await using var second = tests.Create(() => new());
+
+        var (_, problems) = await tests.TryRunAsync(
+            () => Task.Run(() => Assert.Same(tests.Fixture.Topology, second.Topology)), [tests.Fixture, second]);
+
+        Assert.Empty(problems);
+        Assert.Same(getObject(tests.Fixture), getObject(second));
+        Assert.Contains("refers to the fixture of the first class", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    private sealed record Repository(Library Fixture);
+
+    private sealed class WithRepository : Library, IAsyncLifetime
+    {
+        public Repository? Books { get; private set; }
+
+        public Task InitializeAsync() => Task.CompletedTask;
+
+        Task IAsyncLifetime.DisposeAsync() => Task.CompletedTask;
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Books = new Repository(this));
     }
 
     private sealed record User(Guid Id, string Name, List<string> Roles);

@@ -179,7 +179,8 @@ internal sealed class FixtureAccess
                 $"{_definition.Name} is starting; its topology is available in OnStartedAsync and in tests.");
         }
 
-        throw new ObjectDisposedException(_definition.Name, $"{_definition.Name} was disposed; its topology is stopped.");
+        var explanation = Declarations.Owners.ExplainDisposal(_definition.Name, CurrentTest);
+        throw new ObjectDisposedException(_definition.Name, explanation ?? $"{_definition.Name} was disposed; its topology is stopped.");
     }
 
     /// <summary>Blocks until the calling test has the topology, if it needs that.</summary>

@@ -119,6 +119,11 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     {
         lock (_lock)
         {
+            if (_state != FixtureState.Stopped && TestScope.Find(AssemblyRun) is { } test)
+            {
+                definition.Fixture.Owners.NoteDisposal(test.Identity);
+            }
+
             _state = FixtureState.Stopped;
         }
 
@@ -154,7 +159,12 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             // A test may be the first to use the fixture, inside a transaction that migrations and seeds must not join.
             using var noTransaction = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
             var candidate = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers);
-            var attempt = new StartAttempt(definition.Fixture.GetType(), candidate.Identity) { Caller = caller };
+            var attempt = new StartAttempt(definition.Fixture.GetType(), candidate.Identity)
+            {
+                Caller = caller,
+                IsDeclaredApplication =
+                    definition.Fixture is IFixtureWrapper and ({ Owners.IsSupplied: true } or { Owners.Claim: not null }),
+            };
             if (AssemblyRun?.FailedStarts.Find(attempt) is { } earlier)
             {
                 await ((IAsyncDisposable)candidate.TestBed.Services).DisposeAsync().ConfigureAwait(false);
@@ -304,6 +314,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             {
                 IsRecorded = definition.CreatesData && SharesServers,
                 CanHaveOwnServers = () => CopyConflicts.Find(testBed.Topology.Plan.Spec) is null,
+                Warn = testBed.WarnOnce,
             };
             await testBed.CreateDataAsync(preparation, _stopping.Token).ConfigureAwait(false);
         }

@@ -157,6 +157,7 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         try
         {
             await RunAsync(token => start(configuration => ThrowIfChanged(configuration, token)), cancellationToken).ConfigureAwait(false);
+            Access.GetTestBed().NoteApplicationRestarted();
             return true;
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)

@@ -24,7 +24,7 @@ internal sealed record Hint(HintKind Kind, string Text)
 
     public static Hint RepeatedSeed { get; } = new(
         HintKind.Startup,
-        "the application of this test failed to start with a duplicate key, and the baseline has the rows that the BaselineApplication "
+        "the application of this test failed to start with a duplicate key, and the baseline has the rows that an earlier start has "
         + "seeded. Let the seed skip rows that exist.");
 
     public static Hint EndedConnection(IEnumerable<string> causes) => new(

@@ -32,12 +32,19 @@ internal sealed class FieldCopier : PreparationRecorder
         var copies = mutated.ConvertAll(state => state.PrepareCopy(mustShare, mayDispose));
         var ownCollections = before.Where(state => !assigned.Contains(state.Field)).Select(state => state.Field.GetValue(fixture))
             .Where(value => IsEmptyCollection(value) && value is not Array).OfType<object>().ToList();
-        var canAssign = mustShare || !values.Values.Any(IsTiedToFixture);
+        var canAssign = mustShare || !mayDispose || !values.Values.Any(HoldsDisposable);
+        var tied = values.Values.FirstOrDefault(IsTiedToFixture);
         return other =>
         {
             if (!canAssign || !copies.TrueForAll(copy => copy.CanApply(other)))
             {
                 return false;
+            }
+
+            if (tied is not null)
+            {
+                preparation.Warn?.Invoke($"[{fixture.GetType().Name}] warning: all classes get the {tied.GetType().Name} that "
+                    + "OnStartedAsync has assigned, which refers to the fixture of the first class. Create it in the constructor.");
             }
 
             copies.ForEach(copy => copy.Apply(other));
@@ -50,8 +57,10 @@ internal sealed class FieldCopier : PreparationRecorder
         };
 
         // A fake that writes to the first fixture would leave the other fixture's list of calls empty.
-        bool IsTiedToFixture(object? value) => ownCollections.Prepend(fixture).Any(owner => Fingerprint.OfPart(owner, value).RefersToOwner)
-            || (mayDispose && HasDisposablePart(Fingerprint.OfPart(fixture, value)));
+        bool IsTiedToFixture(object? value) => ownCollections.Prepend(fixture).Any(owner => Fingerprint.OfPart(owner, value).RefersToOwner);
+
+        bool HoldsDisposable(object? value) =>
+            Fingerprint.OfPart(fixture, value).Parts.Any(part => part.Value is IDisposable or IAsyncDisposable && part.Value != fixture);
     }
 
     /// <summary>Returns all fields except those of this library's base class, which hold the state of the fixture itself.</summary>

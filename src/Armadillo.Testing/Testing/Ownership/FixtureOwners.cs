@@ -10,6 +10,7 @@ internal sealed class FixtureOwners
     private readonly ConditionalWeakTable<object, object?> _owners = [];
     private volatile bool _includesRun;
     private volatile bool _isSupplied;
+    private volatile TestIdentity? _disposingTest;
 
     /// <summary>Whether all tests have the fixture.</summary>
     public bool IncludesRun => _includesRun;
@@ -23,6 +24,20 @@ internal sealed class FixtureOwners
     public void AddRun() => _includesRun = true;
 
     public void NoteSupplied() => _isSupplied = true;
+
+    public void NoteDisposal(TestIdentity test) => _disposingTest = test;
+
+    /// <summary>Returns the sentences that name the test which has disposed the fixture; null unless another test has done that.</summary>
+    public string? ExplainDisposal(string fixture, TestScope? currentTest)
+    {
+        if (_disposingTest is not { } test || test == currentTest?.Identity)
+        {
+            return null;
+        }
+
+        return $"{fixture} was disposed by the test {test.DisplayName} or by its teardown. Later tests need the fixture, so delete that "
+            + "call of Dispose or DisposeAsync.";
+    }
 
     public void Add(SetUpScope scope) => _owners.TryAdd(scope.SetUp, null);
 

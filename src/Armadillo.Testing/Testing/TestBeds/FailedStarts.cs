@@ -17,6 +17,9 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
     /// <summary>Code that starts a fixture may have prepared something for it, such as a file, so one failure proves too little.</summary>
     private const int MaxStartsByCode = 2;
 
+    /// <summary>An application can lose a race at its startup with any type of exception.</summary>
+    private const int MaxApplicationStarts = 2;
+
     private readonly Lock _lock = new();
     private readonly List<FailedStart> _failures = [];
     private readonly HashSet<Type> _startedTypes = [];
@@ -35,7 +38,7 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
                 return null;
             }
 
-            var equal = _failures.FindAll(failure => failure.Caller is null && failure.Predicts(attempt.Identity.Value));
+            var equal = _failures.FindAll(failure => failure.Caller is null && failure.Predicts(attempt));
             if (equal.Find(failure => equal.Count >= failure.MaxStarts) is not { } lasting)
             {
                 return null;
@@ -57,7 +60,7 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
                 return;
             }
 
-            _failures.Add(new FailedStart(attempt.Identity.Value, attempt.HasServers, ExceptionDispatchInfo.Capture(error))
+            _failures.Add(new FailedStart(attempt, ExceptionDispatchInfo.Capture(error))
             {
                 Caller = attempt.Caller,
                 MaxStarts = ChooseMaxStarts(attempt, error),
@@ -70,7 +73,7 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
         lock (_lock)
         {
             _startedTypes.Add(attempt.FixtureType);
-            _failures.RemoveAll(failure => failure.Predicts(attempt.Identity.Value));
+            _failures.RemoveAll(failure => failure.Predicts(attempt));
         }
     }
 
@@ -96,6 +99,11 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
 
     private int ChooseMaxStarts(StartAttempt attempt, Exception error)
     {
+        if (attempt is { IsDeclaredApplication: true, HasServers: true })
+        {
+            return MaxApplicationStarts;
+        }
+
         if (MayBeBadLuck(error) || _startedTypes.Contains(attempt.FixtureType))
         {
             return MaxUnluckyStarts;
@@ -122,8 +130,10 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
         }
     }
 
-    private sealed class FailedStart(FixtureIdentity identity, bool hadServers, ExceptionDispatchInfo error)
+    private sealed class FailedStart(StartAttempt attempt, ExceptionDispatchInfo error)
     {
+        private readonly FixtureIdentity _identity = attempt.Identity.Value;
+
         public ExceptionDispatchInfo Error => error;
 
         /// <summary>The code that has started the fixture, until it is known to have failed because of that.</summary>
@@ -132,7 +142,16 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
         /// <summary>How many equal starts must have failed before no other is tried.</summary>
         public int MaxStarts { get; init; }
 
-        public bool Predicts(FixtureIdentity other) => identity.HasServersOf(other) && (!hadServers || identity.HasDataOf(other));
+        public bool Predicts(StartAttempt other)
+        {
+            if (attempt is { IsDeclaredApplication: true, HasServers: true } && other.IsDeclaredApplication)
+            {
+                // No test has configured these instances, so fields that cannot be compared, such as mocks, make no difference.
+                return attempt.FixtureType == other.FixtureType;
+            }
+
+            return _identity.HasServersOf(other.Identity.Value) && (!attempt.HasServers || _identity.HasDataOf(other.Identity.Value));
+        }
 
         /// <summary>Some frameworks pass on only the text of an exception.</summary>
         public bool IsQuotedBy(Exception other) => other.Message.Contains(error.SourceException.GetFirstLine(), StringComparison.Ordinal);
@@ -146,6 +165,9 @@ internal sealed record StartAttempt(Type FixtureType, Lazy<FixtureIdentity> Iden
 {
     /// <summary>The test or set-up whose own code starts the fixture, and may catch its exception; null for an adapter.</summary>
     public object? Caller { get; init; }
+
+    /// <summary>Whether the fixture has an application, and was created by an adapter or a test framework.</summary>
+    public bool IsDeclaredApplication { get; init; }
 
     /// <summary>Whether the servers have started, so that a failure comes from the fixture's own code or from its application.</summary>
     public bool HasServers { get; set; }

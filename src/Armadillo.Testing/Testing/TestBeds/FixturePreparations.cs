@@ -118,4 +118,7 @@ internal sealed record Preparation(object Fixture, object Key, Func<Cancellation
 
     /// <summary>Returns whether an equal fixture could start servers beside these, which a fixed port prevents.</summary>
     public Func<bool> CanHaveOwnServers { get; init; } = static () => true;
+
+    /// <summary>Shows a warning once in the run; null without an adapter.</summary>
+    public Action<string>? Warn { get; init; }
 }

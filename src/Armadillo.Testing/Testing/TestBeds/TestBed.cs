@@ -124,6 +124,11 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         ? $"{(crash.Test is null ? "" : $"during {crash.Test}: ")}{crash.Summary}; its files: {crash.Directory}"
         : null);
 
+    /// <summary>Whether the running application has found the data of an earlier start, and so has skipped its seed.</summary>
+    public bool HasRestartedApplication { get; private set; }
+
+    public void NoteApplicationRestarted() => HasRestartedApplication = true;
+
     public void MarkUnusable(string reason)
     {
         _unusableReason ??= reason;
@@ -196,6 +201,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         _replacementReason = null;
         CrashWasReported = false;
         HasClassData = false;
+        HasRestartedApplication = false;
         TestCount = 0;
         Preparations.Reset();
     }

@@ -180,6 +180,11 @@ public sealed class TestScope
         ReportAttempts();
         var end = new TestEnd(outcome, failure);
         _assemblyRun.FailedStarts.EndTest(this, outcome == TestOutcome.Failed ? end.FailureChain : []);
+        if (outcome == TestOutcome.Failed)
+        {
+            ReportDisposedFixtures();
+        }
+
         var points = _failurePoints.Set.Points;
         await _failurePoints.Set.RemoveAsync(points, CancellationToken.None).ConfigureAwait(false);
         FailurePointResults.Report(points, end, _run);
@@ -331,6 +336,19 @@ public sealed class TestScope
             if (await requirement.FindSkipReasonAsync(context, _run.CancellationToken).ConfigureAwait(false) is { } skipReason)
             {
                 throw new TestSkippedException(skipReason);
+            }
+        }
+    }
+
+    /// <summary>The exception of a stored client, or of a disposed application, does not name the cause.</summary>
+    private void ReportDisposedFixtures()
+    {
+        foreach (var fixture in _fixtures.Declared.Union(_fixtures.Held))
+        {
+            var name = fixture.GetType().Name;
+            if (fixture.Owners.ExplainDisposal(name, this) is { } explanation)
+            {
+                _run.WriteOutput($"[{name}] {explanation}");
             }
         }
     }

@@ -51,6 +51,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         {
             ReportStoppedServers();
             ReportFailedRequest();
+            ReportEarlierStart(end);
         }
 
         if (Options.FailureBundles && end.Outcome == TestOutcome.Failed)
@@ -116,6 +117,16 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         {
             var description = Topology.Parts.Secrets.ApplyWithNewFiles($"{request.Text} at {request.Instance}: {request.Result}");
             lease.Run.WriteOutput($"[{Topology.Name}] the last request that failed: {description}");
+        }
+    }
+
+    /// <summary>No comparison shows what a skipped seed would have left in memory, so this is a fact and not a hint.</summary>
+    private void ReportEarlierStart(TestEnd end)
+    {
+        if (end.Outcome == TestOutcome.Failed && lease.TestBed.HasRestartedApplication)
+        {
+            lease.Run.WriteOutput($"[{Topology.Name}] the application started on the data of an earlier start. If this test passes alone, "
+                + "set Tests:Sharing to Fixture, which gives each class new servers.");
         }
     }
 

@@ -255,7 +255,7 @@ public sealed class BaselineApplicationTests
         await using var other = tests.Create(() => CreateFixture("milk"));
 
         await tests.RunAsync(async () => Assert.Equal("tea", await RunAsync(tests.Fixture.ConnectionString, Products)));
-        await tests.TryRunAsync(async () => Assert.Equal("milk", await RunAsync(other.ConnectionString, Products)), [other]);
+        await tests.RunAsync(async () => Assert.Equal("milk", await RunAsync(other.ConnectionString, Products)), [other]);
 
         static PostgresFixture CreateFixture(string product) =>
             new() { BaselineApplication = db => CreateHost(db.ConnectionString, Seed(product)) };
@@ -276,14 +276,14 @@ public sealed class BaselineApplicationTests
         await first.StartAsync();
         var (topology, address) = (first.Topology, first.ConnectionString);
         await InsertAsync(difference == "a row of the set-up");
-        await tests.TryRunAsync(() => InsertAsync(true), [first]);
+        await tests.RunAsync(() => InsertAsync(true), [first]);
         await InsertAsync(difference == "a row after the last test");
         await first.DisposeAsync();
 
         await second.StartAsync();
 
         Assert.Equal(isTakenOver, second.Topology == topology);
-        await tests.TryRunAsync(async () => Assert.Equal("tea", await RunAsync(second.ConnectionString, Products)), [second]);
+        await tests.RunAsync(async () => Assert.Equal("tea", await RunAsync(second.ConnectionString, Products)), [second]);
 
         Task InsertAsync(bool inserts) => inserts ? RunAsync(address, "INSERT INTO orders VALUES ('own')") : Task.CompletedTask;
 
@@ -314,7 +314,7 @@ public sealed class BaselineApplicationTests
         var address = await Task.Run(() => StartAsync(first));
         await using DbConnection connection = isMariaDb ? new MySqlConnection(address) : new NpgsqlConnection(address);
         IHost? application = null;
-        await tests.TryRunAsync(UseAsync, [first]);
+        await tests.RunAsync(UseAsync, [first]);
         await first.DisposeAsync();
 
         Assert.Equal(isTakenOver, address == await StartAsync(second));

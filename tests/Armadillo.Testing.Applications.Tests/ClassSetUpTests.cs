@@ -81,7 +81,7 @@ public sealed class ClassSetUpTests
         await first.SetUpAsync(() => (shop = tests.Create(() => CreateShop())).RunAsync("INSERT INTO orders VALUES ('milk')"));
 
         var own = await first.RunAsync(() => Task.CompletedTask, shop);
-        var (other, _) = await tests.TryRunAsync(async () => Assert.Equal("milk,tea", await shop.RunAsync(Products)), [shop]);
+        var other = await tests.RunAsync(async () => Assert.Equal("milk,tea", await shop.RunAsync(Products)), [shop]);
 
         Assert.Empty(own);
         Assert.Contains("because that set-up created the fixture", other, StringComparison.Ordinal);

@@ -101,7 +101,7 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
         Assert.Equal("0", await tests.Fixture.Server.ExecuteAsync("DBSIZE"));
 
         var queue = await ConnectAsync(31);
-        var (output, _) = await tests.TryRunAsync(() => queue.ListLeftPushAsync("jobs", "send the invoice"), [tests.Fixture]);
+        var output = await tests.RunAsync(() => queue.ListLeftPushAsync("jobs", "send the invoice"), [tests.Fixture]);
         await tests.RunAsync(() => Assert.Equal(30, GetDatabase(tests.Fixture)));
 
         Assert.Contains("were left alone, because another client uses it (worker at 127.0.0.1:", output, StringComparison.Ordinal);

@@ -9,8 +9,14 @@ public sealed partial class ArchitectureTests
 {
     private static readonly string _sources = Path.GetFullPath(Path.Combine(GetThisFilePath(), "../../../src"));
 
+    /// <summary>The top layer of the core.</summary>
+    private static readonly string[] _addOns = ["Sweeps", "Inference", "MigrationFolders"];
+
     /// <summary>The layers of the core, from the bottom.</summary>
-    private static readonly string[] _layers = ["Platform", "Execution", "Traffic", "Planning", "Runtime", "Testing", "Sweeps"];
+    private static readonly string[] _layers = ["Platform", "Execution", "Traffic", "Planning", "Runtime", "Testing", .. _addOns];
+
+    private static readonly string _core = Path.Combine(_sources, "Armadillo.Testing");
+    private static readonly Lazy<Dictionary<string, Dictionary<string, string>>> _coreUses = new(FindCoreUses);
 
     [Fact]
     public void Adapters_and_kits_reference_the_core_only()
@@ -84,8 +90,16 @@ public sealed partial class ArchitectureTests
             .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
 
     [Fact]
-    public void Nothing_depends_on_the_inference() => Assert.DoesNotContain(
-        FindUses(Path.Combine(_sources, "Armadillo.Testing")), folder => folder.Value.ContainsKey("Testing/Inference"));
+    public void Nothing_refers_to_an_add_on() => Assert.Empty(
+        from user in _coreUses.Value
+        from used in user.Value
+        let addOn = used.Key.Split('/')[0]
+        where _addOns.Contains(addOn) && user.Key.Split('/')[0] != addOn
+        select $"{user.Key} uses {used.Key}: {used.Value}");
+
+    [Fact]
+    public void The_compiled_code_shows_the_call_of_an_extension_method() =>
+        Assert.Contains("Testing/DependencyInjection", _coreUses.Value["Testing/Ownership"].Keys);
 
     /// <summary>Users say what they mean with a declaration. A new entry needs a reason that is not to guess that.</summary>
     [Fact]
@@ -107,7 +121,7 @@ public sealed partial class ArchitectureTests
     {
         foreach (var project in Directory.GetDirectories(_sources))
         {
-            var uses = FindUses(project);
+            var uses = project == _core ? _coreUses.Value : FindUses(project);
             var cycle = uses.Keys.Select(folder => FindCycle(uses, [folder], visited: [])).FirstOrDefault(cycle => cycle is not null);
             Assert.True(cycle is null, string.Join('\n', cycle ?? []));
         }
@@ -128,7 +142,7 @@ public sealed partial class ArchitectureTests
     [Fact]
     public void A_layer_of_the_core_uses_no_layer_above_it()
     {
-        var uses = FindUses(Path.Combine(_sources, "Armadillo.Testing"));
+        var uses = _coreUses.Value;
 
         Assert.All(uses.Keys, folder => Assert.InRange(GetLayer(folder), 0, _layers.Length - 1));
         Assert.Empty(
@@ -198,6 +212,30 @@ public sealed partial class ArchitectureTests
         return null;
     }
 
+    /// <summary>Returns the uses by the symbols of the compiled core. The sources add constants, which the compiler inlines.</summary>
+    private static Dictionary<string, Dictionary<string, string>> FindCoreUses()
+    {
+        var declarations =
+            from path in FindFiles(_core)
+            let code = File.ReadAllText(path)
+            from type in Declarations().Matches(code)
+            select (
+                Name: $"{Namespace().Match(code).Groups["name"].Value}.{type.Groups["name"].Value}",
+                Folder: GetFolder(Path.GetRelativePath(_core, path).Split(Path.DirectorySeparatorChar)));
+        var folders = declarations.Distinct().ToDictionary(type => type.Name, type => type.Folder, StringComparer.Ordinal);
+        var uses = FindUses(_core);
+        foreach (var (user, used) in CompiledReferences.Read(typeof(Topology).Assembly.Location))
+        {
+            if (folders.TryGetValue(user, out var folder) && folders.TryGetValue(used, out var other) && other != folder)
+            {
+                uses.TryAdd(folder, new(StringComparer.Ordinal));
+                uses[folder].TryAdd(other, $"{used} in {user}");
+            }
+        }
+
+        return uses;
+    }
+
     /// <summary>Returns for each folder the other folders whose types it uses, with an example.</summary>
     private static Dictionary<string, Dictionary<string, string>> FindUses(string project)
     {
@@ -229,6 +267,7 @@ public sealed partial class ArchitectureTests
     /// <summary>The core has its folders in layers, so the layer is part of their names.</summary>
     private static string GetFolder(string[] segments) => segments switch
     {
+        [("Inference" or "MigrationFolders") and var addOn, _, ..] => addOn,
         [var layer, var folder, _, ..] when _layers.Contains(layer) => $"{layer}/{folder}",
         [var folder, _, ..] => folder,
         _ => "",
@@ -247,6 +286,9 @@ public sealed partial class ArchitectureTests
     [GeneratedRegex(@"NonPublic|nonPublic|UnsafeAccessor|skipVisibility|GetRuntime(Fields|Methods|Properties)|\.DeclaredFields"
         + @"|new (System.Diagnostics.)?StackTrace\(|Environment.StackTrace|GetMethodBody|\b(IlReader|CallGraph|CallStack|StaticFields)\b")]
     private static partial Regex CodeReading();
+
+    [GeneratedRegex(@"^namespace (?<name>[\w.]+);", RegexOptions.Multiline)]
+    private static partial Regex Namespace();
 
     [GeneratedRegex("(?<!:)//.*")]
     private static partial Regex Comment();

@@ -12,4 +12,9 @@ public sealed class PoolTests
 
     [Fact]
     public Task A_killed_test_host_leaves_no_process_of_a_pool() => PoolRun.CheckKillAsync(Project);
+
+    [Fact]
+    public Task Classes_that_block_their_workers_do_not_wait_for_a_full_pool() =>
+        new PoolLimitRun(Project, "Blocking", poolSize: 1, "xUnit.MaxParallelThreads=2", "xUnit.ParallelAlgorithm=aggressive")
+            .CheckAsync(maxRunning: 5);
 }

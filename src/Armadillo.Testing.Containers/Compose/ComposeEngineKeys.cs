@@ -97,7 +97,8 @@ internal static class ComposeEngineKeys
         }
     }
 
-    private static string Options(string name, IEnumerable<string> values) => string.Join(' ', values.Select(value => $"--{name} {InstancePlan.Quote(value)}"));
+    private static string Options(string name, IEnumerable<string> values) =>
+        string.Join(' ', values.Select(value => $"--{name} {ShellText.Quote(value)}"));
 
     /// <summary>Reads the commands that run in a container after its start or before its stop.</summary>
     private static IEnumerable<ContainerExecCreateParameters> ReadCommands(ComposeReader reader, string kind, ComposeNode value)

@@ -15,7 +15,7 @@ internal static class SuiteScopes
     public static void Create(TestExecutionContext context, AssemblyRun run)
     {
         Create(context.CurrentTest, parent: null, run, context.CurrentTest.TestCaseCount);
-        context.Dispatcher = DispatcherProxy.Wrap(context.Dispatcher, new Dispatcher(context.Dispatcher).Dispatch);
+        context.Dispatcher = DispatcherProxy.Wrap(context.Dispatcher, new Dispatcher(context.Dispatcher, run).Dispatch);
         SetUpScope.DefaultFinder = static () => TestTree.FindScope(TestExecutionContext.CurrentContext.CurrentTest);
     }
 
@@ -96,8 +96,10 @@ internal static class SuiteScopes
     /// NUnit dispatches the children of a suite right after its set-up, and its teardown after the last of them. A scope must not hold
     /// servers while its next work item is in a queue, because all workers may be waiting for those servers.
     /// </summary>
-    private sealed class Dispatcher(IWorkItemDispatcher inner)
+    private sealed class Dispatcher(IWorkItemDispatcher inner, AssemblyRun run)
     {
+        private readonly ClassQueue _classes = new(inner, run);
+
         public void Dispatch(WorkItem work)
         {
             var isTearDown = work is CompositeWorkItem.OneTimeTearDownWorkItem;
@@ -130,7 +132,7 @@ internal static class SuiteScopes
                 MissingTools.ConstructOrIgnore(work.Test);
             }
 
-            inner.Dispatch(work);
+            _classes.Dispatch(work);
         }
 
         private bool IsQueued(WorkItem work) =>

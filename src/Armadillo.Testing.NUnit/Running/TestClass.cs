@@ -14,6 +14,8 @@ internal sealed class TestClass(Type type, IReadOnlyList<object?> suppliedArgume
 
     public Type Type => type;
 
+    public bool SharesFixtures => sharesFixtures;
+
     /// <summary>The run that its tests belong to: the assembly's, or without the assembly attribute its own. Null before the first test.</summary>
     public AssemblyRun? Run { get; private set; }
 

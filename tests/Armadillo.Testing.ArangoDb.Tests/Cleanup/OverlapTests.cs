@@ -46,7 +46,7 @@ public sealed class OverlapTests : IAsyncLifetime
         var others = DuringTestAsync(async () =>
         {
             await other.EndAsync(() => stored.CreateCollectionAsync("archive"));
-            await Tests.TryRunAsync(() => stored.CreateCollectionAsync("notes"), []);
+            await Tests.RunAsync(() => stored.CreateCollectionAsync("notes"), []);
         });
 
         var output = await RunTestUntilAsync(others);

@@ -92,7 +92,7 @@ public sealed class CustomCheckTests(Nodes nodes) : IClassFixture<Nodes>
         await using var tests = new TestSeries<Nodes>(() => new Nodes());
         ChaosException? failure = null;
 
-        await tests.TryRunAsync(
+        var (_, problems) = await tests.TryRunAsync(
             async () =>
             {
                 using var process = System.Diagnostics.Process.GetProcessById(tests.Fixture["proxy"].ProcessId!.Value);
@@ -102,6 +102,7 @@ public sealed class CustomCheckTests(Nodes nodes) : IClassFixture<Nodes>
             },
             [tests.Fixture]);
 
+        Assert.Contains(problems, problem => problem is InstanceCrashedException);
         Assert.Equal(ChaosVerdict.Violated, failure!.Report.Verdict);
         Assert.IsType<InstanceCrashedException>(failure.InnerException);
         Assert.Matches("The run also ended early.*proxy", failure.Message);

@@ -156,7 +156,7 @@ public sealed class VerdictTests(Nodes nodes) : IClassFixture<Nodes>
         await using var tests = new TestSeries<Nodes>(() => new Nodes());
         ChaosException? failure = null;
 
-        await tests.TryRunAsync(
+        var (_, problems) = await tests.TryRunAsync(
             async () =>
             {
                 using var process = System.Diagnostics.Process.GetProcessById(tests.Fixture["proxy"].ProcessId!.Value);
@@ -166,6 +166,7 @@ public sealed class VerdictTests(Nodes nodes) : IClassFixture<Nodes>
             },
             [tests.Fixture]);
 
+        Assert.Contains(problems, problem => problem is InstanceCrashedException);
         Assert.Equal(ChaosVerdict.Crashed, failure!.Report.Verdict);
         Assert.IsType<InstanceCrashedException>(failure.InnerException);
         Assert.Matches("(?s)^A server crashed in the chaos run.*proxy.*SEED=3", failure.Message);

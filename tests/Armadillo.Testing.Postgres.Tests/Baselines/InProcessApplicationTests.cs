@@ -66,8 +66,8 @@ public sealed partial class InProcessApplicationTests
         await using var host = new NotesHost(tests.Fixture);
         await using var otherHost = new NotesHost(other);
 
-        await tests.TryRunAsync(async () => Assert.Equal(1L, await host.RunAsync(Count)), [host]);
-        await tests.TryRunAsync(async () => Assert.Equal(1L, await otherHost.RunAsync(Count)), [otherHost]);
+        await tests.RunAsync(async () => Assert.Equal(1L, await host.RunAsync(Count)), [host]);
+        await tests.RunAsync(async () => Assert.Equal(1L, await otherHost.RunAsync(Count)), [otherHost]);
 
         Assert.NotEqual(tests.Fixture.Server.Port, other.Server.Port);
     }

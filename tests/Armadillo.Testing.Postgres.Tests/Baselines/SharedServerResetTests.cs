@@ -19,7 +19,7 @@ public sealed class SharedServerResetTests
         await using var tests = new TestSeries<Notes>(() => new Notes());
         await using var second = tests.Create(() => new Notes());
         var (hasBegun, mayEnd) = (new TaskCompletionSource(), new TaskCompletionSource());
-        await tests.TryRunAsync(() => Task.CompletedTask, [second]);
+        await tests.RunAsync(() => Task.CompletedTask, [second]);
 
         var running = tests.RunAsync(() =>
         {
@@ -33,7 +33,7 @@ public sealed class SharedServerResetTests
         await tests.RunAsync(() => database.ExecuteAsync(Insert));
 
         Assert.Equal(1, await database.ExecuteScalarAsync<long>(Count));
-        await tests.TryRunAsync(() => database.ExecuteAsync(Insert), [second]);
+        await tests.RunAsync(() => database.ExecuteAsync(Insert), [second]);
         Assert.Equal(1, await database.ExecuteScalarAsync<long>(Count));
     }
 
@@ -43,7 +43,7 @@ public sealed class SharedServerResetTests
         await using var tests = new TestSeries<Notes>(() => new Notes());
         await using var inStaticField = tests.Create(() => new Notes());
 
-        await tests.TryRunAsync(
+        await tests.RunAsync(
             async () =>
             {
                 await using var database = await inStaticField.CreateDatabaseAsync();
@@ -60,7 +60,7 @@ public sealed class SharedServerResetTests
 
         for (var test = 0; test < 2; test++)
         {
-            await tests.TryRunAsync(() => tests.Fixture.Server.Instances.CreateAsync("blog"), []);
+            await tests.RunAsync(() => tests.Fixture.Server.Instances.CreateAsync("blog"), []);
         }
     }
 

@@ -100,7 +100,7 @@ public sealed class RequestedResetTests
         await using var tests = new TestSeries<FileSystem>(() => new FileSystem("true"));
         await tests.Fixture.StartAsync();
         var files = tests.Fixture.Files;
-        await tests.TryRunAsync(() => Task.Run(() => files.Write("row")), arguments: []);
+        await tests.RunAsync(() => Task.Run(() => files.Write("row")), arguments: []);
 
         var (_, problems) = await tests.TryRunAsync(
             async () =>
@@ -118,7 +118,7 @@ public sealed class RequestedResetTests
     {
         await using var tests = new TestSeries<FileSystem>(() => new FileSystem("true"));
 
-        await tests.TryRunAsync(
+        await tests.RunAsync(
             async () =>
             {
                 await tests.Fixture.StartAsync();

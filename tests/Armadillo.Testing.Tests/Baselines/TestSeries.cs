@@ -1,3 +1,5 @@
+using System.Collections;
+using System.Collections.Concurrent;
 using Armadillo.Testing.Adapters;
 
 namespace Armadillo.Testing.Tests.Baselines;
@@ -7,6 +9,7 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
     where TFixture : ITopologyFixture
 {
     private readonly AssemblyRun _run;
+    private readonly ConcurrentQueue<CleanupProblems> _problems = [];
     private int _count;
 
     public TestSeries(Func<TFixture> create, AssemblyRun? run = null)
@@ -28,9 +31,13 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
 
     /// <summary>Runs a test that asks for the fixture, and whose cleanup must succeed.</summary>
     /// <returns>Its output.</returns>
-    public async Task<string> RunAsync(Func<Task> bodyAsync)
+    public Task<string> RunAsync(Func<Task> bodyAsync) => RunAsync(bodyAsync, [Fixture]);
+
+    /// <summary>Runs a test whose constructor gets the arguments, and whose cleanup must succeed.</summary>
+    /// <returns>Its output.</returns>
+    public async Task<string> RunAsync(Func<Task> bodyAsync, IReadOnlyList<object> arguments, Type? testClass = null)
     {
-        var (output, problems) = await TryRunAsync(bodyAsync, [Fixture]);
+        var (output, problems) = await TryRunAsync(bodyAsync, arguments, testClass);
         Assert.Empty(problems);
         return output;
     }
@@ -82,7 +89,7 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
         return test.Output;
     }
 
-    /// <summary>Runs a test whose constructor gets the arguments.</summary>
+    /// <summary>Runs a test whose constructor gets the arguments. Problems that the caller never reads fail the disposal.</summary>
     public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunAsync(
         Func<Task> bodyAsync, IReadOnlyList<object> arguments, Type? testClass = null)
     {
@@ -90,14 +97,43 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
         var scope = await _run.BeginAsync(test, testClass ?? typeof(object), arguments, []);
         scope.Enter();
         var failure = await Record.ExceptionAsync(bodyAsync);
-        var problems = await scope.EndAsync(failure is null ? TestOutcome.Passed : TestOutcome.Failed, failure);
-        return failure is null ? (test.Output, problems) : throw new InvalidOperationException($"{test.Identity} failed.", failure);
+        var problems = new CleanupProblems(await scope.EndAsync(failure is null ? TestOutcome.Passed : TestOutcome.Failed, failure));
+        if (failure is not null)
+        {
+            throw new InvalidOperationException($"{test.Identity} failed.", failure);
+        }
+
+        _problems.Enqueue(problems);
+        return (test.Output, problems);
     }
 
     public async ValueTask DisposeAsync()
     {
         await Fixture.StopAsync();
         await _run.DisposeAsync();
+        if (_problems.Where(problems => !problems.WereRead).SelectMany(problems => problems).ToList() is [_, ..] ignored)
+        {
+            throw new AggregateException("The test has ignored the problems of a cleanup.", ignored);
+        }
+    }
+
+    private sealed class CleanupProblems(IReadOnlyList<Exception> all) : IReadOnlyList<Exception>
+    {
+        public bool WereRead { get; private set; }
+
+        public int Count => Read().Count;
+
+        public Exception this[int index] => Read()[index];
+
+        public IEnumerator<Exception> GetEnumerator() => Read().GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+        private IReadOnlyList<Exception> Read()
+        {
+            WereRead = true;
+            return all;
+        }
     }
 
     private sealed class ClassWith<TResource>(TResource resource)

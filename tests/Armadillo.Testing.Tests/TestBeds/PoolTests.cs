@@ -67,7 +67,8 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
 
     [Fact]
     public void The_waits_of_all_classes_count_towards_a_start() => Assert.Equal(
-        TimeSpan.FromSeconds(2), PoolGrowth.GetPatience(TimeSpan.FromSeconds(10), earlierWaits: TimeSpan.FromSeconds(4), waiterCount: 3));
+        TimeSpan.FromSeconds(2),
+        WaitingRequest.GetPatience(TimeSpan.FromSeconds(10), earlierWaits: TimeSpan.FromSeconds(4), waiterCount: 3));
 
     [Fact]
     public async Task The_equal_fixtures_of_one_class_have_the_same_topology()
@@ -107,7 +108,7 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
         testBed.Options.ReservedMemoryPerInstance = long.MaxValue;
 
         Assert.Same(testBed.Topology, (await _classes.BeginAsync<Sleeper>()).Topology);
-        Assert.Contains("no memory", testBed.CauseOfTurns!.Cause, StringComparison.Ordinal);
+        Assert.Contains("no memory", testBed.CauseOfTurns.Cause, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -145,7 +146,7 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
         await _classes.BeginAsync<Sleeper>();
         var testBed = ((ITopologyFixture)await _classes.BeginAsync<Sleeper>()).TestBed!;
         _run.TimeSummary.AddWait("Sleeper", new TimeLoss("of earlier tests", ""), testBed.Order, TimeSpan.FromHours(1));
-        testBed.TestCount = 1;
+        testBed.NoteTestBegun();
 
         await testBed.EnterAsync(isShared: false, CancellationToken.None);
         var next = testBed.EnterAsync(isShared: false, CancellationToken.None);

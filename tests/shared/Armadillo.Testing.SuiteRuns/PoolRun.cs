@@ -15,7 +15,7 @@ public sealed class PoolRun(string project) : SuiteRun(project)
         Settings = [.. TestPlatform.VSTest.Settings, "xUnit.MaxParallelThreads=2", "NUnit.NumberOfTestWorkers=2"],
     };
 
-    protected override string Filter => "FullyQualifiedName~.Pools.";
+    protected override string Filter => "FullyQualifiedName~.Pools.Pooled";
 
     protected override IReadOnlyDictionary<string, string> Variables => _variables;
 

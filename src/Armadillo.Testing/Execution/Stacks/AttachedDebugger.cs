@@ -62,7 +62,7 @@ internal sealed class AttachedDebugger
             [
                 // Servers use signals for their own purposes; only these end them.
                 "handle all nostop noprint pass", "handle SIGINT nostop noprint pass", "handle SIGSEGV SIGABRT SIGBUS SIGFPE SIGILL SIGSYS stop print pass",
-                $"shell rm {InstancePlan.Quote(holdFile)}", "continue", "thread", .. StackTool.GdbBacktraceCommands, "detach",
+                $"shell rm {ShellText.Quote(holdFile)}", "continue", "thread", .. StackTool.GdbBacktraceCommands, "detach",
             ];
             string[] arguments =
             [

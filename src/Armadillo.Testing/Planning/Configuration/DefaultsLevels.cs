@@ -44,6 +44,8 @@ public static class DefaultsLevels
         .AddArmadilloDefault(level: 2, "Tests:AfterCrash", "FreshTopology")
         .AddArmadilloDefault(level: 2, "Tests:Inference", "Off")
         .AddArmadilloDefault(level: 2, "Tests:InstancePerTest", "true")
+        .AddArmadilloDefault(level: 2, "Tests:KeepWorkersFree", "true")
+        .AddArmadilloDefault(level: 2, "Tests:MaxIdleTopologies", "8")
         .AddArmadilloDefault(level: 2, "Tests:PoolSize", "16");
 }
 

@@ -172,6 +172,20 @@ public sealed class TestOptions
     public int? PoolSize { get; set; }
 
     /// <summary>
+    /// How many unused topologies may keep running for later classes when the pool starts another one, 0 or more. A smaller
+    /// <see cref="PoolSize"/> above 1 lowers the limit. This applies to all fixtures of the run, so set it in the configuration.
+    /// Default: no limit; 8 at level 2.
+    /// </summary>
+    public int? MaxIdleTopologies { get; set; }
+
+    /// <summary>
+    /// Whether a class that waits for a place in a pool must leave the workers of the test framework to other classes. NUnit then begins a
+    /// class only when a worker and a place are free. Where xUnit would block a worker, the pool exceeds <see cref="PoolSize"/>. This
+    /// applies to the whole run, so set it in the configuration. Default: false; true at level 2.
+    /// </summary>
+    public bool KeepWorkersFree { get; set; }
+
+    /// <summary>
     /// Which tests see what a class fixture or a one-time set-up method writes. Default: the tests of its class, and other classes only
     /// for work that runs once.
     /// </summary>
@@ -331,6 +345,7 @@ internal sealed class TestOptionsValidator : IValidateOptions<TestOptions>
                 $"MaxLogCharacters is {options.MaxLogCharacters}; it must be within 1000 to 10000000 characters."),
             (options.KeepWarm < TimeSpan.Zero || options.KeepWarm > _longestKeepWarm,
                 $"KeepWarm is {options.KeepWarm}; it must be between 0 and one day."),
+            (options.MaxIdleTopologies < 0, $"MaxIdleTopologies is {options.MaxIdleTopologies}; it must be 0 or more."),
             (options.PoolSize < 1, $"PoolSize is {options.PoolSize}; it must be 1 or more."),
             (options.CleanupTimeout <= TimeSpan.Zero, $"CleanupTimeout is {options.CleanupTimeout}; it must be more than zero."),
             (options.QuietPeriod < TimeSpan.FromMilliseconds(50) || options.QuietPeriod > TimeSpan.FromMinutes(1),

@@ -69,16 +69,16 @@ internal static class ContainerPlanner
             "docker run --rm",
             .. network,
             .. container.SharedDirectory is { } directory
-                ? [$"-v {InstancePlan.Quote(directory)}:{InstancePlan.Quote(paths.Map(directory))}"]
+                ? [$"-v {ShellText.Quote(directory)}:{ShellText.Quote(paths.Map(directory))}"]
                 : Array.Empty<string>(),
             .. container.WorkingDirectory is { } workingDirectory
-                ? [$"-w {InstancePlan.Quote(paths.Map(workingDirectory))}"]
+                ? [$"-w {ShellText.Quote(paths.Map(workingDirectory))}"]
                 : Array.Empty<string>(),
             .. GetOptions(container, plan.Spec.Limits),
             .. container.Spec.Settings?.CommandLineOptions ?? [],
             .. assignments.Select(assignment => $"-e {paths.MapText(assignment)}"),
-            .. plan.Program.Length > 0 ? [$"--entrypoint {InstancePlan.Quote(paths.Map(plan.Program))}"] : Array.Empty<string>(),
-            .. plan.Arguments.Select(paths.MapText).Prepend(container.Spec.Image).Select(InstancePlan.Quote),
+            .. plan.Program.Length > 0 ? [$"--entrypoint {ShellText.Quote(paths.Map(plan.Program))}"] : Array.Empty<string>(),
+            .. plan.Arguments.Select(paths.MapText).Prepend(container.Spec.Image).Select(ShellText.Quote),
         ];
         return string.Join(' ', words);
     }
@@ -88,12 +88,13 @@ internal static class ContainerPlanner
         var spec = container.Spec;
         foreach (var mount in spec.Mounts.Select(container.Paths.Map))
         {
-            yield return $"-v {InstancePlan.Quote($"{mount.Source}:{mount.Target}{string.Concat(mount.GetOptions().Select((option, index) => (index == 0 ? ":" : ",") + option))}")}";
+            var suffix = string.Concat(mount.GetOptions().Select((option, index) => (index == 0 ? ":" : ",") + option));
+            yield return $"-v {ShellText.Quote($"{mount.Source}:{mount.Target}{suffix}")}";
         }
 
         if (spec.User is { } user)
         {
-            yield return $"--user {InstancePlan.Quote(user)}";
+            yield return $"--user {ShellText.Quote(user)}";
         }
         else if (container.RunsAsHostUser && HostPlatform.IsPosix
             && (container.SharedDirectory is not null || Posix.GetEffectiveUserId() != 0))
@@ -105,7 +106,7 @@ internal static class ContainerPlanner
         [
             ("memory", spec.MemoryBytes), ("memory-swap", spec.MemoryBytes), ("cpus", spec.Processors), ("pids-limit", spec.MaxProcesses), ("shm-size", spec.SharedMemoryBytes),
             .. spec.Capabilities.Select(capability => ("cap-add", (object?)capability)),
-            .. spec.InMemoryDirectories.Select(directory => ("tmpfs", (object?)InstancePlan.Quote(directory))),
+            .. spec.InMemoryDirectories.Select(directory => ("tmpfs", (object?)ShellText.Quote(directory))),
             ("ulimit core", limits.CoreBytes), ("ulimit nofile", limits.OpenFiles),
         ];
         foreach (var (name, value) in options.Where(option => option.Value is not null))

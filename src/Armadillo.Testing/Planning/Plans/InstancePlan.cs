@@ -84,7 +84,7 @@ public sealed record InstancePlan
     public string CommandLine => Container is not null ? ContainerPlanner.BuildCommandLine(this, [])
         : !Spec.IsLaunched ? ""
         : HostPlatform.IsWindows ? PowerShellText.Call(Program, Arguments)
-        : string.Join(' ', Arguments.Prepend(Program).Select(Quote));
+        : string.Join(' ', Arguments.Prepend(Program).Select(ShellText.Quote));
 
     /// <summary>Tells a mask the secrets in its arguments, its variables and what it offers.</summary>
     internal void AddSecretsTo(SecretMask mask) => mask.AddInstance(Arguments, Environment.Concat(Access), [Spec.Name, Spec.Role]);
@@ -102,9 +102,4 @@ public sealed record InstancePlan
         var scheme = Spec.Scheme ?? (Spec.Readiness.UsesHttp ? "http" : "tcp");
         return new UriBuilder(scheme, Allocation.Address, getPort(Allocation)).Uri;
     }
-
-    internal static string Quote(string word) =>
-        word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || "-_./:=,+@%".Contains(c, StringComparison.Ordinal))
-            ? word
-            : $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }

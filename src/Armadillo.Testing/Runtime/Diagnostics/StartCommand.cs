@@ -20,10 +20,11 @@ internal static class StartCommand
         // Omits what the test host's own environment already contains.
         var variables = plan.Environment
             .Where(variable => plan.Container is not null || Environment.GetEnvironmentVariable(variable.Key) != variable.Value)
-            .Select(variable => $"{variable.Key}={(IsSecret(variable.Key) ? "..." : InstancePlan.Quote(SecretText.Redact(variable.Value)))}")
+            .Select(variable => $"{variable.Key}={(IsSecret(variable.Key) ? "..." : ShellText.Quote(SecretText.Redact(variable.Value)))}")
             .Order(StringComparer.Ordinal).ToList();
         return plan.Container is null
-            ? $"cd {InstancePlan.Quote(plan.WorkingDirectory)} && {ComposeLimitCommand(plan.Spec.Limits)}{string.Concat(variables.Select(variable => variable + " "))}{plan.CommandLine}"
+            ? $"cd {ShellText.Quote(plan.WorkingDirectory)} && {ComposeLimitCommand(plan.Spec.Limits)}"
+                + $"{string.Concat(variables.Select(variable => variable + " "))}{plan.CommandLine}"
             : ContainerPlanner.BuildCommandLine(plan, variables);
     }
 

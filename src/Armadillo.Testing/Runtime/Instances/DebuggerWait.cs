@@ -29,10 +29,10 @@ internal static class DebuggerWait
     /// <summary>Says how to attach to a server that is held.</summary>
     internal static void WriteAttachInstructions(string topology, InstancePlan plan, int pid, SecretMask secrets)
     {
-        var removeCommand = $"rm {InstancePlan.Quote(GetHoldFilePath(plan.Allocation.Directories.Root))}";
+        var removeCommand = $"rm {ShellText.Quote(GetHoldFilePath(plan.Allocation.Directories.Root))}";
         ConsoleLine.WriteAlways(string.Create(CultureInfo.InvariantCulture, $"""
             [{topology}] {plan.Spec.Name} (pid {pid}) waits before its first instruction: {secrets.Apply(plan.CommandLine)}
-              debug it:  gdb -p {pid} -ex 'catch exec' -ex {InstancePlan.Quote($"shell {removeCommand}")} -ex continue
+              debug it:  gdb -p {pid} -ex 'catch exec' -ex {ShellText.Quote($"shell {removeCommand}")} -ex continue
               continue:  {removeCommand}
             """));
     }
@@ -51,7 +51,7 @@ internal static class DebuggerWait
         }
 
         ConsoleLine.WriteAlways(
-            text.AppendLine().Append(CultureInfo.InvariantCulture, $"  continue:  rm {InstancePlan.Quote(file)}").ToString());
+            text.AppendLine().Append(CultureInfo.InvariantCulture, $"  continue:  rm {ShellText.Quote(file)}").ToString());
         events.Append(new Note($"waits for a debugger until {file} is deleted"));
         var schedule = default(PollSchedule);
         while (File.Exists(file))

@@ -45,8 +45,10 @@ public sealed class ClassScope
         ArgumentNullException.ThrowIfNull(assemblyRun);
         ArgumentNullException.ThrowIfNull(testClass);
         ArgumentNullException.ThrowIfNull(arguments);
-        var claim = sharesFixtures ? null : assemblyRun.CreateClaim(testClass, arguments.OfType<ITopologyFixture>(), isBeforeTest: false);
-        var classFixtures = sharesFixtures ? null : new FixtureCache(assemblyRun.Services) { Claim = claim };
+        var requesting = sharesFixtures
+            ? null
+            : assemblyRun.DescribeClass(testClass, arguments.OfType<ITopologyFixture>(), isBeforeTest: false);
+        var classFixtures = sharesFixtures ? null : new FixtureCache(assemblyRun.Services) { Class = requesting };
         var applications = assemblyRun.ReusedApplications;
         var startedFixtures = classFixtures ?? assemblyRun.SharedFixtures;
         try
@@ -70,7 +72,7 @@ public sealed class ClassScope
 
             // The failed start matters more than errors while stopping.
             await (classFixtures?.StopAsync(new Problems()) ?? Task.CompletedTask).ConfigureAwait(false);
-            applications.Return(classFixtures);
+            applications.Release(classFixtures);
             throw;
         }
 
@@ -82,7 +84,7 @@ public sealed class ClassScope
             }
 
             return ReusedApplications.Includes(type)
-                ? applications.BorrowAsync(type, startedFixtures, claim)
+                ? applications.GetAsync(type, startedFixtures, requesting)
                 : startedFixtures.StartAsync(type);
         }
     }
@@ -99,7 +101,7 @@ public sealed class ClassScope
         var problems = new Problems();
         await _services.DisposeAsync(problems).ConfigureAwait(false);
         await (_classFixtures?.StopAsync(problems) ?? Task.CompletedTask).ConfigureAwait(false);
-        Applications?.Return(_classFixtures);
+        Applications?.Release(_classFixtures);
         return problems.All;
     }
 }

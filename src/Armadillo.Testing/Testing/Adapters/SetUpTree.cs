@@ -75,7 +75,7 @@ public sealed class SetUpTree(AssemblyRun run)
     }
 
     private static bool HasPooledApplication(SetUpDescription description) =>
-        description.FixtureTypes.Any(type => type.IsAssignableTo(typeof(IFixtureWrapper)))
+        description.FixtureTypes.Any(TestClasses.HasApplication)
         || TestClasses.GetConstructorParameters(description.Type).Any(parameter => ReusedApplications.Includes(parameter.ParameterType));
 
     private Node? FindNode(string? id) => id is null ? null : _nodes.GetValueOrDefault(id);

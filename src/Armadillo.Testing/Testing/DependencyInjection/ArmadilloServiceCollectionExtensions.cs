@@ -4,7 +4,6 @@ using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Network;
-using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Topologies;
@@ -69,7 +68,6 @@ public static class ArmadilloServiceCollectionExtensions
         DefaultsLevels.AddTo(services);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TestOptions>, TestOptionsValidator>());
         services.TryAddSingleton<BaselineStore>();
-        services.TryAddSingleton<SetUpData>();
         services.TryAddSingleton<TopologyAccessor>();
         services.TryAddSingleton<ITopologyAccessor>(static provider => provider.GetRequiredService<TopologyAccessor>());
         services.TryAddTransient(static provider => provider.GetRequiredService<ITopologyAccessor>().Topology.Faults);

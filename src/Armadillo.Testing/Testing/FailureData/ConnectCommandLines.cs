@@ -14,7 +14,7 @@ internal sealed class ConnectCommandLines(string directory) : IDisposable
     {
         var call = HostPlatform.IsWindows
             ? PowerShellText.Call(command.Executable, command.Arguments)
-            : string.Join(' ', command.Arguments.Prepend(command.Executable).Select(InstancePlan.Quote));
+            : string.Join(' ', command.Arguments.Prepend(command.Executable).Select(ShellText.Quote));
         if (command.Password is not (var variable, { Length: > 0 } password))
         {
             return call;
@@ -25,7 +25,7 @@ internal sealed class ConnectCommandLines(string directory) : IDisposable
         await PrivateFile.WriteAsync(file, password, CancellationToken.None).ConfigureAwait(false);
         return HostPlatform.IsWindows
             ? $"$env:{variable} = Get-Content -Raw -Encoding UTF8 {PowerShellText.Quote(file)}; {call}"
-            : $"{variable}=\"$(cat {InstancePlan.Quote(file)})\" {call}";
+            : $"{variable}=\"$(cat {ShellText.Quote(file)})\" {call}";
     }
 
     public void Dispose() => _files.ForEach(File.Delete);

@@ -93,7 +93,7 @@ internal sealed class FixtureAccess
 
     public bool IsCreatedBy(SetUpScope scope) => scope == _owningScope;
 
-    public bool IsPrivateTo(SetUpScope scope) => IsCreatedBy(scope) && !Host.SharesServers;
+    public bool IsPrivateTo(SetUpScope scope) => IsCreatedBy(scope) && !Host.Servers.AreShared;
 
     /// <summary>Returns the scope whose set-up or teardown the calling code is; null for tests, and for code that serves all.</summary>
     public SetUpScope? FindCallingScope()

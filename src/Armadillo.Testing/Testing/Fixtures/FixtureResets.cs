@@ -207,7 +207,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
         }
 
         await access.GiveAddressAsync(scope, testBed).ConfigureAwait(false);
-        testBed.RememberedTopology = null;
+        testBed.ForgetKitState();
         var isForAllTests = !access.IsCreatedBy(scope);
         var isCaptured = false;
         await SetUpScope.RunOutsideAsync(async () =>

@@ -16,6 +16,9 @@ internal sealed record FixtureDefinition
 {
     public required ITopologyFixture Fixture { get; init; }
 
+    /// <summary>Runs the application of a <c>WebFixture</c>; null for any other fixture.</summary>
+    public required WrappedFixture? Application { get; init; }
+
     /// <summary>Returns the fixture's <c>BaselineApplication</c>, which is set after its constructor has run.</summary>
     public required Func<ApplicationSource?> GetBaselineApplication { get; init; }
 
@@ -41,18 +44,18 @@ internal sealed record FixtureDefinition
     public string Name => Fixture.GetType().Name;
 }
 
-/// <summary>The test bed of a fixture before its start.</summary>
+/// <summary>Everything that is decided about a fixture before its start.</summary>
 /// <param name="TestBed">The services and the spec.</param>
 /// <param name="Identity">Describes the fixture, for the comparison with others.</param>
-/// <param name="MayBeShared">Whether an equal fixture may get the same topology.</param>
-internal sealed record TestBedCandidate(TestBed TestBed, Lazy<FixtureIdentity> Identity, bool MayBeShared);
+/// <param name="Sharing">Which other fixtures may use the servers.</param>
+internal sealed record FixturePlan(TestBed TestBed, Lazy<FixtureIdentity> Identity, Sharing Sharing);
 
 /// <summary>Builds the service container and the spec of a fixture. Nothing is started yet.</summary>
 internal static class TestBedFactory
 {
-    public static TestBedCandidate Create(FixtureDefinition definition, AssemblyRun? assemblyRun, bool needsOwnServers)
+    public static FixturePlan Create(FixtureDefinition definition, AssemblyRun? assemblyRun, bool needsOwnServers)
     {
-        var collection = new ServiceCollection().AddArmadillo();
+        var collection = new ServiceCollection().AddArmadillo().AddSingleton<SetUpData>();
         definition.AddDefaultServices(collection);
         if (assemblyRun is not null && definition.SharesEqualServers && !needsOwnServers)
         {
@@ -121,7 +124,13 @@ internal static class TestBedFactory
                 },
             };
             ApplyAssumptions(testBed, assemblyRun);
-            return CreateCandidate(definition, testBed, registrations, needsOwnServers);
+            var identity = new Lazy<FixtureIdentity>(() => Identify(definition, testBed, registrations));
+            var facts = ReadFacts(definition, testBed, identity) with
+            {
+                HasAdapter = assemblyRun is not null,
+                IsStartedByCode = needsOwnServers,
+            };
+            return new FixturePlan(testBed, identity, Sharing.Decide(facts));
         }
         catch
         {
@@ -130,31 +139,41 @@ internal static class TestBedFactory
         }
     }
 
-    private static TestBedCandidate CreateCandidate(
-        FixtureDefinition definition, TestBed testBed, ServiceRegistrations registrations, bool needsOwnServers)
+    private static FixtureIdentity Identify(FixtureDefinition definition, TestBed testBed, ServiceRegistrations registrations)
     {
-        var fixture = definition.Fixture;
-        var options = testBed.Options;
-        if (fixture is IFixtureWrapper { Wrapped: WrappedFixture wrapped })
+        if (definition.Application is { } application)
         {
-            var isPooled = fixture.Owners.Claim is not null && !options.SharesData
-                && FindConfiguredSharing(testBed.Services, fallback: TopologySharing.EqualSpecs) == TopologySharing.EqualSpecs;
-            return new TestBedCandidate(testBed, new(() => wrapped.Identify(fixture, testBed, registrations)), isPooled);
+            return application.Identify(definition.Fixture, testBed, registrations);
         }
 
-        var application = definition.GetBaselineApplication()?.Code;
-        var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);
-        var isHandedOver = needsOwnServers && isSelfContained && options is { Sharing: TopologySharing.Fixture, SharesData: false }
-            && definition is { SharesEqualServers: true, CreatesData: false };
-        var identity = new Lazy<FixtureIdentity>(() => new(fixture, testBed, registrations, definition.CreatesData, IsReset)
+        var code = definition.GetBaselineApplication()?.Code;
+        return new FixtureIdentity(definition.Fixture, testBed, registrations, definition.CreatesData, IsReset)
         {
-            IsHandedOver = isHandedOver,
-            BaselineApplication = isSelfContained ? application!.Method : application,
-        });
-        var mayBeShared = isHandedOver ? !identity.Value.ExcludesFromReset : options.Sharing == TopologySharing.EqualSpecs;
-        return new TestBedCandidate(testBed, identity, mayBeShared && fixture is not IFixtureWrapper);
+            BaselineApplication = code is not null && ServerHandover.CapturesNothing(code) ? code.Method : code,
+        };
 
         bool IsReset() => testBed.Services.GetRequiredService<BaselineStore>().Resets(testBed.Spec.ToTopologySpec());
+    }
+
+    private static SharingFacts ReadFacts(FixtureDefinition definition, TestBed testBed, Lazy<FixtureIdentity> identity)
+    {
+        var baselineCode = definition.GetBaselineApplication()?.Code;
+        return new SharingFacts
+        {
+            Setting = definition.Application is null
+                ? testBed.Options.Sharing
+                : FindConfiguredSharing(testBed.Services, fallback: TopologySharing.EqualSpecs),
+            PoolSize = testBed.Options.PoolSize,
+            BelongsToClass = definition.Fixture.Owners.Class is not null,
+            HasApplication = definition.Application is not null,
+            ReusesApplication = ReusedApplications.Includes(definition.Fixture.GetType()),
+            TestsShareData = testBed.SharesData,
+            KitSharesServers = definition.SharesEqualServers,
+            OverridesOnStarted = definition.CreatesData,
+            HasBaselineApplication = baselineCode is not null,
+            BaselineCapturesState = baselineCode is not null && !ServerHandover.CapturesNothing(baselineCode),
+            ExcludesFromReset = baselineCode is not null && identity.Value.ExcludesFromReset,
+        };
     }
 
     private static void ApplyAssumptions(TestBed testBed, AssemblyRun? assemblyRun)

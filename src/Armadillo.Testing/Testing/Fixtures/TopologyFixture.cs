@@ -376,6 +376,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         _access = new FixtureAccess(new FixtureDefinition
         {
             Fixture = Outermost,
+            Application = this as WrappedFixture,
             GetBaselineApplication = () => ApplicationSource.Choose(BaselineApplication, BaselineApplicationAsync),
             GetTestsShareData = () => TestsShareData,
             GetObserveConnections = () => ObserveConnections,

@@ -75,13 +75,12 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         await handleAsync().ConfigureAwait(false);
     }
 
-    internal FixtureIdentity Identify(object outer, TestBed candidate, ServiceRegistrations registrations)
+    internal FixtureIdentity Identify(object outer, TestBed testBed, ServiceRegistrations registrations)
     {
         _hasOwnServices = !registrations.All.Except(_kitServices).All(FixtureIdentity.ConfiguresLibraryOptions);
         _describeFields = () => FixtureIdentity.DescribeApplication(outer, settings: []);
-        return new FixtureIdentity(outer, candidate, registrations, createsData: false, isReset: static () => true)
+        return new FixtureIdentity(outer, testBed, registrations, createsData: false, isReset: static () => true)
         {
-            IsHandedOver = true,
             Application = FixtureIdentity.DescribeApplication(outer, Settings),
         };
     }
@@ -98,7 +97,7 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         var testBed = Access.GetTestBed();
         var name = testBed.FixtureName;
         testBed.ForbidReplacement($"Fresh servers would have other addresses than those that the application of {name} was started with.");
-        var handover = Access.Host.Handover;
+        var handover = Access.Host.Servers.Handover;
         try
         {
             if (handover is not { IsTakenOver: true } || !await TryRestartAsync(start, handover, cancellationToken).ConfigureAwait(false))

@@ -19,7 +19,7 @@ internal sealed class FixtureOwners
     public bool IsSupplied => _isSupplied;
 
     /// <summary>The class for which an adapter starts the fixture; null for a fixture of the run, or one that code starts.</summary>
-    public PoolClaim? Claim { get; set; }
+    public RequestingClass? Class { get; set; }
 
     public void AddRun() => _includesRun = true;
 

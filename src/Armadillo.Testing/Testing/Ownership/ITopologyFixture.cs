@@ -25,6 +25,9 @@ public interface ITopologyFixture
     /// <summary>Whether code has had its servers, and so may have stored an address.</summary>
     internal bool HasGivenAddress { get; }
 
+    /// <summary>Whether the fixture runs an application in the test process, which uses the servers between the tests too.</summary>
+    internal bool HasApplication => TestClasses.HasApplication(GetType());
+
     internal FixtureOwners Owners { get; }
 
     /// <summary>Runs work unless the topology has had it, and gives the calling set-up its data.</summary>

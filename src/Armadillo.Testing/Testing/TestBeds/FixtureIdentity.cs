@@ -19,22 +19,22 @@ internal sealed class FixtureIdentity
     private readonly Fingerprint? _data;
 
     /// <param name="fixture">The fixture.</param>
-    /// <param name="candidate">Its topology, not yet started.</param>
-    /// <param name="registrations">Its services.</param>
-    /// <param name="createsData">Whether it creates data after the start.</param>
+    /// <param name="testBed">The test bed of the fixture, not yet started.</param>
+    /// <param name="registrations">The services of the fixture.</param>
+    /// <param name="createsData">Whether the fixture creates data after the start.</param>
     /// <param name="isReset">Returns whether the topology is reset to a baseline, which then must be that of all its fixtures.</param>
-    public FixtureIdentity(object fixture, TestBed candidate, ServiceRegistrations registrations, bool createsData, Func<bool> isReset)
+    public FixtureIdentity(object fixture, TestBed testBed, ServiceRegistrations registrations, bool createsData, Func<bool> isReset)
     {
         _isReset = isReset;
         FixtureType = fixture.GetType();
-        _spec = Fingerprint.OfSpec(candidate.Spec.GetType().Name, candidate.Spec);
+        _spec = Fingerprint.OfSpec(testBed.Spec.GetType().Name, testBed.Spec);
         _data = createsData ? Fingerprint.OfObject(FixtureType.Name, fixture) : null;
 
         // The result of the registration counts, because it shows everything that had an influence: overrides, arguments, static state.
         _services = Fingerprint.OfObject("Services", new
         {
-            Options = candidate.LibraryOptions,
-            TestOptions = candidate.Options,
+            Options = testBed.LibraryOptions,
+            TestOptions = testBed.Options,
             Registrations = registrations.All.Where(service => !ConfiguresLibraryOptions(service)).Select(Describe).ToList(),
         });
 
@@ -45,19 +45,16 @@ internal sealed class FixtureIdentity
 
     public Type FixtureType { get; }
 
-    /// <summary>What the startup of its own application may depend on; null for a fixture that runs none.</summary>
+    /// <summary>What the startup of the fixture's application may depend on; null for a fixture that runs none.</summary>
     public Fingerprint? Application { get; init; }
-
-    /// <summary>Whether the servers are its own until it is disposed, instead of being shared with fixtures that are alive.</summary>
-    public bool IsHandedOver { get; init; }
 
     /// <summary>The method that creates the application for its baseline, or the delegate if that captures state; null for none.</summary>
     public object? BaselineApplication { get; init; }
 
-    /// <summary>Whether its spec lets data survive the reset. All kits use the same name for that.</summary>
+    /// <summary>Whether the spec lets data survive the reset. All kits use the same name for that.</summary>
     public bool ExcludesFromReset => _spec.Parts.Any(part => part.Path.Contains(".ExcludeFromReset[", StringComparison.Ordinal));
 
-    /// <summary>Says what keeps it from sharing with fixtures that look equal; null when it is described completely.</summary>
+    /// <summary>Says why the fixture cannot be compared with others; null when the description is complete.</summary>
     public string? Obstacle => (_spec.FirstOpaquePart ?? _services.FirstOpaquePart ?? (Application ?? _data)?.FirstOpaquePart) is { } part
         ? $"{part.Path} is {part.Text}, whose content cannot be compared"
         : null;
@@ -94,7 +91,7 @@ internal sealed class FixtureIdentity
     /// <param name="other">A fixture that uses or has used the topology.</param>
     public bool CanShareWith(FixtureIdentity other)
     {
-        if (IsHandedOver != other.IsHandedOver || !Equals(BaselineApplication, other.BaselineApplication) || !HasServersOf(other))
+        if (!Equals(BaselineApplication, other.BaselineApplication) || !HasServersOf(other))
         {
             return false;
         }

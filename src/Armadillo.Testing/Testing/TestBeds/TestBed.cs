@@ -4,6 +4,7 @@ using Armadillo.Testing.FailureData;
 using Armadillo.Testing.Hints;
 using Armadillo.Testing.Idle;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Specs;
 using Armadillo.Testing.Standby;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -11,8 +12,8 @@ using Microsoft.Extensions.Options;
 namespace Armadillo.Testing.TestBeds;
 
 /// <summary>
-/// A service container and the topology that runs in it, for the tests of one or more fixtures. It knows in which state the last test has left the
-/// topology, and replaces it by a fresh one when the next test could not use it.
+/// A service container and its topology, for the tests of one or more fixtures. The test bed tracks the state in which the last test has
+/// left the topology, and starts a fresh topology when the next test needs one.
 /// </summary>
 internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologySpec spec, StartAdmission? admission, TestBedReports reports) : IAsyncDisposable
 {
@@ -26,6 +27,13 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     private readonly Problems _problems = new();
     private TopologyStopResult? _recordedStop;
     private string? _unusableReason;
+    private volatile TestBedState _state;
+    private volatile TimeLoss _causeOfTurns = TimeLoss.OneFixture;
+    private bool _isCopy;
+    private int _testCount;
+
+    /// <summary>Whether a test has failed with the pending crash, so that the fixture need not report the crash again.</summary>
+    private bool _isCrashReported;
 
     /// <summary>Why the next test needs a fresh topology; null when it does not.</summary>
     private string? _replacementReason;
@@ -55,14 +63,27 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Gets each topology when it has started, before any code of the fixture does.</summary>
     public Action<Topology>? OnStarted { get; init; }
 
-    /// <summary>Whether a pool has started it beside an equal one. Only the first leaves servers for the next run.</summary>
-    public bool IsCopy { get; set; }
+    public TestBedState State => _state switch
+    {
+        // A crash is reported to the topology, so these two states are derived.
+        TestBedState.Running when UnusableReason is not null => TestBedState.Unusable,
+        TestBedState.Running when NeedsReplacement => TestBedState.NeedsReplacement,
+        var state => state,
+    };
 
-    /// <summary>Whether a second fixture has joined the one that has started it.</summary>
-    public bool HasSeveralFixtures { get; set; }
+    /// <summary>Why the tests on the topology take turns, for the summary of the run.</summary>
+    public TimeLoss CauseOfTurns
+    {
+        get
+        {
+            if (SharesData)
+            {
+                return TimeLoss.ExclusiveTests;
+            }
 
-    /// <summary>Why its pool has given it to several classes at once; null when it has not.</summary>
-    public TimeLoss? CauseOfTurns { get; set; }
+            return FindCopyObstacle() is { } obstacle ? TimeLoss.OfTurns(obstacle) : _causeOfTurns;
+        }
+    }
 
     /// <summary>Whether nothing depends on these very servers.</summary>
     public bool CanBeReplaced => _replacementObstacle is null;
@@ -91,33 +112,29 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     public bool NeedsReplacement => _replacementReason is not null;
 
     /// <summary>Whether a fixture overrides <c>OnStartedAsync</c>, and so may have put something into the servers.</summary>
-    public bool HasFixtureData { get; set; }
+    public bool HasFixtureData { get; private set; }
 
-    /// <summary>Whether its only fixture is being disposed. The stop then reports a crash, and no test comes after.</summary>
-    public bool IsStopping { get; private set; }
+    /// <summary>Whether no further test will come, so that the stop reports a crash.</summary>
+    public bool IsStopping => _state is TestBedState.Stopping or TestBedState.Disposed;
 
-    /// <summary>Whether the stop of its topology has begun.</summary>
-    public bool IsDisposed { get; private set; }
+    public bool IsDisposed => _state == TestBedState.Disposed;
 
-    /// <summary>Whether the only baseline of a server has the data of one class, so that no other fixture may get it.</summary>
-    public bool HasClassData { get; set; }
+    /// <summary>Whether the only baseline of a server has the data of one class, so that no other fixture can join.</summary>
+    public bool HasClassData { get; private set; }
 
     /// <summary>The time for all parts of a cleanup together, without the starts of servers.</summary>
     public TimeSpan CleanupTimeout => Topology.Parts.Deadlines.Scale(Options.CleanupTimeout * Topology.Parts.SlowestInstanceMultiplier);
 
-    /// <summary>The topology whose state the kits have remembered.</summary>
-    public Topology? RememberedTopology { get; set; }
+    /// <summary>Whether the kits have remembered the state that each test is to find.</summary>
+    public bool HasKitState { get; private set; }
 
     /// <summary>Number of tests that used this topology since it was started.</summary>
-    public int TestCount { get; set; }
+    public int TestCount => Volatile.Read(ref _testCount);
 
     /// <summary>What servers used after the first test of a class.</summary>
     public UsageBaselines UsageBaselines { get; } = new();
 
     public bool HasOneUser => Access.HasOneHolder;
-
-    /// <summary>Whether a test has failed with the pending crash, so that the fixture need not report it again.</summary>
-    public bool CrashWasReported { get; set; }
 
     /// <summary>Reason why the topology cannot be used by later tests; null while it can.</summary>
     public string? UnusableReason => _unusableReason ?? (Topology.CrashReports.FirstUnaccepted is { } crash
@@ -128,6 +145,41 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     public bool HasRestartedApplication { get; private set; }
 
     public void NoteApplicationRestarted() => HasRestartedApplication = true;
+
+    public void NoteFixtureData() => HasFixtureData = true;
+
+    public void NoteClassData() => HasClassData = true;
+
+    public void NoteKitState() => HasKitState = true;
+
+    /// <summary>Lets the kits remember the state again before the next test, because the baseline has changed.</summary>
+    public void ForgetKitState() => HasKitState = false;
+
+    public void NoteTestBegun() => Interlocked.Increment(ref _testCount);
+
+    public void NoteCrashReported() => _isCrashReported = true;
+
+    public void NoteTurns(TimeLoss cause) => _causeOfTurns = cause;
+
+    /// <summary>Forgets the preparations and tests so far, because the topology is new or has been handed over.</summary>
+    public void ForgetFixtures()
+    {
+        Preparations.Reset();
+        HasKitState = false;
+        HasRestartedApplication = false;
+        Volatile.Write(ref _testCount, 0);
+    }
+
+    /// <summary>Returns why no setting can start an equal topology beside the running one; null when a setting can.</summary>
+    public string? FindCopyObstacle()
+    {
+        if (Topology.Plan.Spec.Instances.FirstOrDefault(instance => !instance.IsLaunched) is { } foreign)
+        {
+            return $"{foreign.Name} is not started by this library";
+        }
+
+        return CopyConflicts.Find(Topology.Plan.Spec);
+    }
 
     public void MarkUnusable(string reason)
     {
@@ -143,67 +195,38 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
     public void BeginStop()
     {
-        IsStopping = true;
+        _state = TestBedState.Stopping;
         RequestReplacement("its fixture was disposed");
     }
 
     /// <summary>Returns the crash that has failed no test, because it happened between two; each crash only once.</summary>
     public InstanceCrashedException? TakeUnreportedCrash()
     {
-        if (CrashWasReported || Topology.CrashReports.FirstUnaccepted is not { } crash)
+        if (_isCrashReported || Topology.CrashReports.FirstUnaccepted is not { } crash)
         {
             return null;
         }
 
-        CrashWasReported = true;
+        _isCrashReported = true;
         return new InstanceCrashedException(crash);
     }
 
     /// <summary>Starts the first topology. When that fails, nothing is left running and the services are disposed.</summary>
-    public async Task StartOrDisposeAsync(CancellationToken cancellationToken)
+    /// <param name="isCopy">Whether the pool has an equal test bed already. Only the first leaves servers for the next run.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    public async Task StartOrDisposeAsync(bool isCopy, CancellationToken cancellationToken)
     {
+        _isCopy = isCopy;
         try
         {
             await StartAsync(cancellationToken).ConfigureAwait(false);
+            _state = TestBedState.Running;
         }
         catch
         {
-            await services.DisposeAsync().ConfigureAwait(false);
+            await DisposeAsync().ConfigureAwait(false);
             throw;
         }
-    }
-
-    /// <summary>Starts the topology. When that fails, nothing is left running.</summary>
-    public async Task StartAsync(CancellationToken cancellationToken)
-    {
-        var topologySpec = spec.ToTopologySpec();
-        var startTimestamp = Stopwatch.GetTimestamp();
-        using var permit = admission is null
-            ? null
-            : await admission.AdmitAsync(topologySpec.Instances.Count * Options.ReservedMemoryPerInstance, cancellationToken).ConfigureAwait(false);
-        try
-        {
-            Topology = await (_standby.Value?.TakeOverAsync(topologySpec, reports.OnStarting, cancellationToken) ?? Task.FromResult<Topology?>(null)).ConfigureAwait(false)
-                ?? await services.GetRequiredService<ITopologyStarter>().StartAsync(topologySpec, reports.OnStarting, cancellationToken).ConfigureAwait(false);
-            OnStarted?.Invoke(Topology);
-        }
-        catch (Exception e)
-        {
-            reports.OnStartFailed(e);
-            throw;
-        }
-
-        reports.OnStarted(Topology, startTimestamp);
-        services.GetRequiredService<TopologyAccessor>().Set(Topology);
-        Topology.Parts.Use.SharesData = SharesData;
-        Topology.Activity.Kits = services.GetServices<KitProbes>();
-        _unusableReason = null;
-        _replacementReason = null;
-        CrashWasReported = false;
-        HasClassData = false;
-        HasRestartedApplication = false;
-        TestCount = 0;
-        Preparations.Reset();
     }
 
     /// <summary>
@@ -252,11 +275,11 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         var waited = Access.Leave();
         if (TestCount > 0 && waited > TimeSpan.Zero)
         {
-            Summary?.AddWait(FixtureName, CauseOfTurns ?? PoolGrowth.ExplainTurns(this), Order, waited);
+            Summary?.AddWait(FixtureName, CauseOfTurns, Order, waited);
         }
 
         // Not earlier, because people wait for the first test.
-        if (TestCount > 0 && !IsDisposed && !IsCopy && _standby.Value is { } standby
+        if (TestCount > 0 && !IsDisposed && !_isCopy && _standby.Value is { } standby
             && AvailableMemory.Read() >= Topology.Instances.Count * Options.ReservedMemoryPerInstance)
         {
             standby.StartForNextRun();
@@ -286,7 +309,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         catch (Exception e)
         {
             // The fixture's tests fail with it.
-            CrashWasReported |= e is InstanceCrashedException;
+            _isCrashReported |= e is InstanceCrashedException;
             Release(preparation.Fixture);
             throw;
         }
@@ -311,7 +334,14 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <exception cref="TopologyStopException">An instance did not stop cleanly.</exception>
     public async ValueTask DisposeAsync()
     {
-        IsDisposed = true;
+        var hasTopology = _state is not (TestBedState.Created or TestBedState.Disposed);
+        _state = TestBedState.Disposed;
+        if (!hasTopology)
+        {
+            await services.DisposeAsync().ConfigureAwait(false);
+            return;
+        }
+
         TopologyStopResult stop;
         try
         {
@@ -326,6 +356,37 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         RecordUnreportedCrash();
         RecordIfUnclean(stop);
         _problems.ThrowIfAny();
+    }
+
+    /// <summary>Starts a topology, and forgets what was known about the previous one. When that fails, nothing is left running.</summary>
+    private async Task StartAsync(CancellationToken cancellationToken)
+    {
+        var topologySpec = spec.ToTopologySpec();
+        var startTimestamp = Stopwatch.GetTimestamp();
+        using var permit = admission is null
+            ? null
+            : await admission.AdmitAsync(topologySpec.Instances.Count * Options.ReservedMemoryPerInstance, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            Topology = await (_standby.Value?.TakeOverAsync(topologySpec, reports.OnStarting, cancellationToken) ?? Task.FromResult<Topology?>(null)).ConfigureAwait(false)
+                ?? await services.GetRequiredService<ITopologyStarter>().StartAsync(topologySpec, reports.OnStarting, cancellationToken).ConfigureAwait(false);
+            OnStarted?.Invoke(Topology);
+        }
+        catch (Exception e)
+        {
+            reports.OnStartFailed(e);
+            throw;
+        }
+
+        reports.OnStarted(Topology, startTimestamp);
+        services.GetRequiredService<TopologyAccessor>().Set(Topology);
+        Topology.Parts.Use.SharesData = SharesData;
+        Topology.Activity.Kits = services.GetServices<KitProbes>();
+        _unusableReason = null;
+        _replacementReason = null;
+        _isCrashReported = false;
+        HasClassData = false;
+        ForgetFixtures();
     }
 
     /// <returns>False when the topology must be replaced, which needs exclusive access.</returns>
@@ -398,7 +459,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         }
         catch (Exception e)
         {
-            CrashWasReported |= e is InstanceCrashedException;
+            _isCrashReported |= e is InstanceCrashedException;
 
             // Otherwise the next test would get a topology without the data that its fixture creates.
             MarkUnusable($"could not be replaced by a fresh one: {e.GetFirstLine()}");

@@ -28,6 +28,7 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     private readonly long _startTimestamp = Stopwatch.GetTimestamp();
     private readonly ServiceProvider _services;
+    private readonly TestOptions _options;
     private readonly ConcurrentDictionary<string, bool> _shownWarnings = [];
     private readonly TestFixtureStarter _testFixtures;
 
@@ -57,18 +58,19 @@ public sealed class AssemblyRun : IAsyncDisposable
         }
 
         _services = collection.BuildServiceProvider();
-        Admission = new StartAdmission(_services.GetRequiredService<TimeProvider>(), static () => AvailableMemory.Read(), () => SharedTestBeds!.StopIdleAsync());
+        var time = _services.GetRequiredService<TimeProvider>();
+        _options = TryConfigure(() => _services.GetRequiredService<IOptions<TestOptions>>().Value) ?? new TestOptions();
+        Pool = new Pool(new PoolScheduler(GetIdleLimit(_options), static () => AvailableMemory.Read()), time, WarnOnce);
+        Admission = new StartAdmission(time, static () => AvailableMemory.Read(), Pool.TryFreeMemoryAsync);
 
         // CI services recognize a command only at the beginning of a line, and the runner may be in the middle of one.
         CiReport = new CiReport(
             Environment.GetEnvironmentVariable,
             static line => ConsoleLine.WriteAlways(Environment.NewLine + line),
-            _services.GetRequiredService<TimeProvider>());
-        var time = _services.GetRequiredService<TimeProvider>();
-        SharedTestBeds = new SharedTestBeds(time, static () => AvailableMemory.Read(), WarnOnce);
+            time);
+        EndedHandovers = new EndedHandovers(WarnOnce);
         FailedStarts = new FailedStarts(WarnOnce);
-        ReusedApplications = new ReusedApplications(_services, time, WarnOnce);
-        HasPools = TryConfigure(() => _services.GetRequiredService<IOptions<TestOptions>>().Value) is { PoolSize: > 1 };
+        ReusedApplications = new ReusedApplications(_services, Pool);
         SharedFixtures = new FixtureCache(_services) { IsForAssembly = true };
         SuiteSweep = CreateSuiteSweep();
         Assumptions = TryConfigure(() => Assumptions.For(_services.GetRequiredService<IOptions<TestOptions>>().Value))
@@ -94,8 +96,10 @@ public sealed class AssemblyRun : IAsyncDisposable
     public string? ReasonToIgnoreFailures => SuiteSweep is null ? null : "It has failed, which does not count while the suite is swept.";
 
     /// <inheritdoc cref="TestOptions.InstancePerTest"/>
-    public bool InstancePerTest =>
-        TryConfigure(() => _services.GetRequiredService<IOptions<TestOptions>>().Value) is { InstancePerTest: true };
+    public bool InstancePerTest => _options.InstancePerTest;
+
+    /// <inheritdoc cref="TestOptions.KeepWorkersFree"/>
+    public bool KeepWorkersFree => _options.KeepWorkersFree;
 
     /// <summary>The assembly whose attributes and test classes apply to the fixtures. Default: that of each fixture.</summary>
     public Assembly? TestAssembly { get; init; }
@@ -115,14 +119,16 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal ILoggerFactory LoggerFactory => _services.GetRequiredService<ILoggerFactory>();
 
-    internal SharedTestBeds SharedTestBeds { get; }
+    internal Pool Pool { get; }
+
+    internal EndedHandovers EndedHandovers { get; }
 
     internal FailedStarts FailedStarts { get; }
 
     internal ReusedApplications ReusedApplications { get; }
 
     /// <summary>Whether the settings of the run let pools grow. A fixture can also set that for itself.</summary>
-    internal bool HasPools { get; }
+    internal bool HasPools => _options.PoolSize > 1;
 
     internal LeaseQueue LeaseQueue { get; } = new();
 
@@ -237,6 +243,19 @@ public sealed class AssemblyRun : IAsyncDisposable
         return FindMissingTool(places.SelectMany(place => place?.GetCustomAttributes(typeof(RequiresToolAttribute), inherit: true) ?? []));
     }
 
+    /// <summary>Returns whether a class can begin without waiting for a place in the pool of one of its applications.</summary>
+    /// <param name="testClass">A class that gets its own instances of the fixtures in its constructor.</param>
+    /// <param name="runningClasses">The other such classes that have begun and not ended.</param>
+    public bool HasPlaceFor(Type testClass, IEnumerable<Type> runningClasses)
+    {
+        ArgumentNullException.ThrowIfNull(testClass);
+        ArgumentNullException.ThrowIfNull(runningClasses);
+        var running = runningClasses.SelectMany(TestClasses.GetUndeclaredFixtures).ToList();
+        return !TestClasses.GetUndeclaredFixtures(testClass)
+            .Where(type => TestClasses.HasApplication(type) && !ReusedApplications.Includes(type))
+            .Any(type => running.Count(other => other == type) >= _options.PoolSize);
+    }
+
     /// <summary>Stops everything that is still running.</summary>
     /// <exception cref="AggregateException">Several errors happened; all are included.</exception>
     public async ValueTask DisposeAsync()
@@ -256,7 +275,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         await ReusedApplications.StopAsync(problems).ConfigureAwait(false);
         await OwnFixtures.StopAsync(problems).ConfigureAwait(false);
         await EndRemainingFixturesAsync(problems).ConfigureAwait(false);
-        await problems.TryAsync(SharedTestBeds.StopAsync).ConfigureAwait(false);
+        await Pool.StopAsync<PooledTestBed>(problems).ConfigureAwait(false);
         await problems.TryAsync(() => _services.DisposeAsync().AsTask()).ConfigureAwait(false);
         CiReport.WriteSummary();
         DescribeTime().ForEach(ConsoleLine.Write);
@@ -282,25 +301,28 @@ public sealed class AssemblyRun : IAsyncDisposable
     {
         var owned = _fixtures.FindAll(fixture => fixture.Owners.Includes(scope));
         var ofAssembly = owned.Where(fixture => fixture.IsRunning && AssemblyWideFixtures.ListTypes(assembly).Contains(fixture.GetType()));
-        return [.. ofAssembly.Union(owned.Where(fixture => RequiresDeclarations || fixture is IFixtureWrapper).Where(NeedsLease))];
+        return [.. ofAssembly.Union(owned.Where(fixture => RequiresDeclarations || fixture.HasApplication).Where(NeedsLease))];
     }
 
-    /// <summary>Returns the claim for the fixtures of a class; null while the suite is swept, which uses no pool.</summary>
+    /// <summary>Describes a class for the pool; null while the suite is swept, which uses no pool.</summary>
     /// <param name="testClass">The class.</param>
-    /// <param name="fixtures">Its fixtures, of which some may be running.</param>
+    /// <param name="fixtures">The fixtures of the class, of which some may be running.</param>
     /// <param name="isBeforeTest">Whether a test follows their start directly.</param>
-    internal PoolClaim? CreateClaim(Type testClass, IEnumerable<ITopologyFixture> fixtures, bool isBeforeTest)
+    /// <param name="blocksWorker">See <see cref="RequestingClass.BlocksWorker"/>.</param>
+    internal RequestingClass? DescribeClass(
+        Type testClass, IEnumerable<ITopologyFixture> fixtures, bool isBeforeTest, bool blocksWorker = false)
     {
         if (SuiteSweep is not null)
         {
             return null;
         }
 
-        return new PoolClaim
+        return new RequestingClass
         {
             CanShare = testBed => testBed.SharesData || TestClasses.MayShare(testClass, testBed),
-            Held = [.. fixtures.Select(fixture => fixture.TestBed).OfType<TestBed>()],
+            TestBeds = [.. fixtures.Select(fixture => fixture.TestBed).OfType<TestBed>()],
             IsBeforeTest = isBeforeTest,
+            BlocksWorker = blocksWorker && KeepWorkersFree,
         };
     }
 
@@ -322,6 +344,10 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     private static string? FindMissingTool(IEnumerable<object> requirements) =>
         requirements.OfType<RequiresToolAttribute>().Select(tool => tool.FindSkipReason()).FirstOrDefault(reason => reason is not null);
+
+    private static int? GetIdleLimit(TestOptions options) => options is { MaxIdleTopologies: { } limit, PoolSize: > 1 and var size }
+        ? Math.Min(limit, size)
+        : options.MaxIdleTopologies;
 
     private static void SkipIfToolIsMissing(List<RequirementAttribute> requirements)
     {

@@ -33,7 +33,7 @@ internal sealed class AssemblyWideFixtures(AssemblyRun run)
         var fixture = GetInstance(key);
 
         // With a running application, the first test captures the baseline anew. Only a set-up of the run could reset before that.
-        var needsBaseline = fixture is not IFixtureWrapper || run.SetUps.MayHaveRunSetUp;
+        var needsBaseline = !fixture.HasApplication || run.SetUps.MayHaveRunSetUp;
         await (needsBaseline ? fixture.StartForCallerAsync(CancellationToken.None) : fixture.StartAsync()).ConfigureAwait(false);
         return fixture;
     }))).Value;

@@ -16,7 +16,7 @@ internal sealed class FixtureCache(IServiceProvider services)
     public bool IsForAssembly { get; init; }
 
     /// <summary>Null unless its fixtures live as long as one class.</summary>
-    public PoolClaim? Claim { get; init; }
+    public RequestingClass? Class { get; init; }
 
     /// <summary>Creates and starts a fixture. A failed start fails every test that needs the fixture.</summary>
     public Task<ITopologyFixture> StartAsync(Type type) => StartAsync(type, model: null);
@@ -28,7 +28,7 @@ internal sealed class FixtureCache(IServiceProvider services)
     {
         var creation = _fixtures.GetOrAdd(type, _ => new Lazy<Task<ITopologyFixture>>(() => Task.Run(() => Create(type, model))));
         var fixture = await creation.Value.ConfigureAwait(false);
-        fixture.Owners.Claim ??= Claim;
+        fixture.Owners.Class ??= Class;
         await fixture.StartAsync().ConfigureAwait(false);
         return fixture;
     }
@@ -55,7 +55,7 @@ internal sealed class FixtureCache(IServiceProvider services)
             SetUpScope.Leave();
         }
 
-        if (model is null && type.IsAssignableTo(typeof(IFixtureWrapper)))
+        if (model is null && TestClasses.HasApplication(type))
         {
             TestClasses.ThrowIfInitializedByFramework(type);
         }

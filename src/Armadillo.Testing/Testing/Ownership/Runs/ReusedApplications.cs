@@ -6,80 +6,87 @@ using Armadillo.Testing.TestBeds;
 namespace Armadillo.Testing.Ownership;
 
 /// <summary>
-/// Lends the fixtures with <see cref="ReuseApplicationAttribute"/> to test classes. The whole fixture is handed on, because its
-/// application may use its fields, such as fakes.
+/// Gives test classes the fixtures with <see cref="ReuseApplicationAttribute"/>. The whole fixture is a member of the pool, because the
+/// application may use the fixture's fields, such as fakes.
 /// </summary>
-internal sealed class ReusedApplications(IServiceProvider services, TimeProvider time, Action<string> warn)
+internal sealed class ReusedApplications(IServiceProvider services, Pool pool)
 {
-    private readonly Pool<Member> _pool = new(time, static () => AvailableMemory.Read(), warn);
-    private readonly ConcurrentDictionary<(object Borrower, Type Type), Loan> _loans = [];
+    private readonly ConcurrentDictionary<(object Owner, Type Type), Lazy<Task<(PoolRequest Request, PooledFixture Member)>>> _byOwner = [];
 
     public static bool Includes(Type fixtureType) => fixtureType.IsDefined(typeof(ReuseApplicationAttribute), inherit: true);
 
-    /// <summary>Returns the same running fixture until <see cref="Return"/> is called.</summary>
+    /// <summary>Returns the same running fixture until <see cref="Release"/> is called.</summary>
     /// <param name="type">The class of the fixture.</param>
-    /// <param name="borrower">Identifies the test class.</param>
-    /// <param name="claim">Its claim.</param>
-    public async Task<ITopologyFixture> BorrowAsync(Type type, object borrower, PoolClaim? claim)
+    /// <param name="owner">The key for <see cref="Release"/>.</param>
+    /// <param name="testClass">The test class; null when its end is not reported.</param>
+    public async Task<ITopologyFixture> GetAsync(Type type, object owner, RequestingClass? testClass)
     {
-        if (!type.IsAssignableTo(typeof(IFixtureWrapper)))
+        if (!TestClasses.HasApplication(type))
         {
             throw new InvalidOperationException(
-                $"[ReuseApplication] has no effect on {type.Name}, which is not a WebFixture. To pool servers, set {PoolGrowth.Setting}.");
+                $"[ReuseApplication] has no effect on {type.Name}, which is not a WebFixture. To pool servers, set Tests:PoolSize.");
         }
 
-        var request = new PoolRequest<Member>(member => member.Type == type, _ => new Member(type, services), claim);
-        var loan = _loans.GetOrAdd((borrower, type), new Loan(claim, new(() => _pool.JoinAsync(request, null, CancellationToken.None))));
-        var lent = await loan.Member.Value.ConfigureAwait(false);
-        var fixture = await lent.Fixture.ConfigureAwait(false);
-        _pool.NoteReady(lent);
-        return fixture;
+        var (_, member) = await _byOwner.GetOrAdd((owner, type), _ => new(() => RequestAsync(type, testClass))).Value.ConfigureAwait(false);
+        return member.Fixture;
     }
 
-    public void Return(object? borrower)
+    public void Release(object? owner)
     {
-        foreach (var key in _loans.Keys.Where(key => key.Borrower == borrower))
+        foreach (var key in _byOwner.Keys.Where(key => key.Owner == owner))
         {
-            if (_loans.TryRemove(key, out var loan) && loan.Member.Value is { IsCompletedSuccessfully: true } joined)
+            if (_byOwner.TryRemove(key, out var request) && request.Value is { IsCompletedSuccessfully: true } served)
             {
-                _pool.Leave(joined.GetAwaiter().GetResult(), loan.Claim, mustStop: static _ => false);
+                // The end of the run waits for the stop of an unusable fixture.
+                _ = pool.ReleaseQuietlyAsync(served.GetAwaiter().GetResult().Request, mustStop: false);
             }
         }
     }
 
-    public Task StopAsync(Problems problems) =>
-        Task.WhenAll(_pool.Remove(static _ => true).Select(member => member.Cache.StopAsync(problems)));
+    public Task StopAsync(Problems problems) => pool.StopAsync<PooledFixture>(problems);
 
-    private sealed record Loan(PoolClaim? Claim, Lazy<Task<Member>> Member);
-
-    private sealed class Member : PoolMember
+    private async Task<(PoolRequest, PooledFixture)> RequestAsync(Type type, RequestingClass? testClass)
     {
+        while (true)
+        {
+            var request = new PoolRequest(new PooledFixture(type, services), testClass);
+            if (await pool.RequestAsync(request, CancellationToken.None).ConfigureAwait(false) is PooledFixture member)
+            {
+                pool.NotePrepared(member);
+                return (request, member);
+            }
+        }
+    }
+
+    private sealed class PooledFixture(Type type, IServiceProvider services) : PoolMember
+    {
+        private readonly FixtureCache _cache = new(services) { IsForAssembly = true };
+        private readonly Type _type = type;
         private TestBed? _testBed;
 
-        public Member(Type type, IServiceProvider services)
-        {
-            Type = type;
-            Cache = new FixtureCache(services) { IsForAssembly = true };
-            Fixture = StartAsync();
-            StartTask = Fixture;
-        }
-
-        public Type Type { get; }
-
-        public FixtureCache Cache { get; }
-
-        public Task<ITopologyFixture> Fixture { get; }
+        public ITopologyFixture Fixture { get; private set; } = null!;
 
         public override TestBed TestBed => _testBed!;
 
         /// <summary>A running application cannot move to fresh servers.</summary>
-        public override bool IsUnusable => base.IsUnusable || _testBed is { NeedsReplacement: true };
+        public override bool IsUnusable => TestBed.State != TestBedState.Running;
 
-        private async Task<ITopologyFixture> StartAsync()
+        /// <summary>The attribute accepts that the next class finds what no reset removes.</summary>
+        public override bool HasClassData => false;
+
+        public override bool IsEqualTo(IPoolMember other) => other is PooledFixture pooled && pooled._type == _type;
+
+        public override async Task StartAsync(bool isCopy, CancellationToken cancellationToken)
         {
-            var fixture = await Cache.StartAsync(Type).ConfigureAwait(false);
-            _testBed = fixture.TestBed;
-            return fixture;
+            Fixture = await _cache.StartAsync(_type).WaitAsync(cancellationToken).ConfigureAwait(false);
+            _testBed = Fixture.TestBed;
+        }
+
+        public override async Task StopAsync()
+        {
+            var problems = new Problems();
+            await _cache.StopAsync(problems).ConfigureAwait(false);
+            problems.ThrowIfAny();
         }
     }
 }

@@ -159,7 +159,11 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
         };
         _saves = [.. _saves, save];
         LastRequestCount = before.Topology.Parts.Requests.Count;
-        testBed.HasClassData |= save.LeakedServer is not null;
+        if (save.LeakedServer is not null)
+        {
+            testBed.NoteClassData();
+        }
+
     }
 
     /// <summary>Stops watching, and makes the present state the baseline on which the set-up began.</summary>

@@ -75,6 +75,9 @@ public sealed class SetUpScope
 
     internal bool IsClass => _description.IsClass;
 
+    /// <summary>Whether each test of the class must wait for a worker, instead of running on the worker of the class.</summary>
+    internal bool QueuesTests => IsClass && Access == SetUpAccess.SetUpOnly;
+
     /// <summary>Whether the adapter is sure to call <see cref="End"/>, also after a set-up that has failed.</summary>
     internal bool IsEndReported { get; init; } = true;
 
@@ -172,7 +175,7 @@ public sealed class SetUpScope
             await SetUp.Observer.OnEndingAsync().ConfigureAwait(false);
             await SetUp.Servers.EndAsync().ConfigureAwait(false);
         });
-        Run.ReusedApplications.Return(this);
+        Run.ReusedApplications.Release(this);
         SetUp.Observer.LetOthersBegin();
     }
 

@@ -48,7 +48,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
             {
                 await BeginAsync(cancellationToken).ConfigureAwait(false);
                 Baseline.MakeProvisional(hasOnlyFixtureData: isFirstUse);
-                testBed.RememberedTopology = null;
+                testBed.ForgetKitState();
             }
         }
     }
@@ -63,7 +63,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         {
             Baseline.Discard();
             Store.Activate(Baseline);
-            testBed.RememberedTopology = null;
+            testBed.ForgetKitState();
             await BeginAsync(cancellationToken).ConfigureAwait(false);
             ForbidReplacement();
         },
@@ -78,7 +78,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         if (!isFinal)
         {
             Baseline.MakeProvisional(hasOnlyFixtureData: false);
-            testBed.RememberedTopology = null;
+            testBed.ForgetKitState();
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         {
             Baseline.MakeFinal();
             _isFirstReset = true;
-            testBed.RememberedTopology = testBed.Topology;
+            testBed.NoteKitState();
         }
     }
 

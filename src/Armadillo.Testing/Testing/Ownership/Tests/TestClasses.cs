@@ -23,6 +23,9 @@ internal static class TestClasses
     /// <summary>Whether instances of the type are fixtures.</summary>
     public static bool IsFixture(Type type) => type.IsAssignableTo(typeof(ITopologyFixture)) && !type.IsAbstract;
 
+    /// <inheritdoc cref="ITopologyFixture.HasApplication"/>
+    public static bool HasApplication(Type fixture) => fixture.IsAssignableTo(typeof(IFixtureWrapper));
+
     /// <summary>Refuses a fixture that the library is to create, and whose initializer only its test framework would call.</summary>
     public static void ThrowIfInitializedByFramework(Type fixture)
     {
@@ -75,7 +78,7 @@ internal static class TestClasses
             return false;
         }
 
-        if (fixtures.Any(fixture => fixture is IFixtureWrapper && fixture.TestBed == testBed))
+        if (fixtures.Any(fixture => fixture.HasApplication && fixture.TestBed == testBed))
         {
             // Its application writes to the servers' own databases.
             return false;
@@ -112,7 +115,7 @@ internal static class TestClasses
         var types = GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
         var isFixtureExclusive = testBed.Topology.Plan.Spec.Parts.Any(part => part.Source is ITopologySpec { IsFixtureExclusive: true });
         return CanShare(testClass, testBed, fixtures: []) && !types.Contains(typeof(Topology))
-            && !types.Exists(type => IsFixture(type) && (isFixtureExclusive || type.IsAssignableTo(typeof(IFixtureWrapper))))
+            && !types.Exists(type => IsFixture(type) && (isFixtureExclusive || HasApplication(type)))
             && !testBed.Services.GetServices<IKitServers>().Any(servers => types.Contains(servers.ServerType));
     }
 

@@ -64,8 +64,9 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
             fixtures.AddRange(await run.OwnFixtures.StartAsync(testClass.Assembly).ConfigureAwait(false));
         }
 
-        var claim = run.CreateClaim(testClass, fixtures, isBeforeTest: !run.SetUps.AreCreatedOnDemand);
-        fixtures.FindAll(fixture => !fixture.IsRunning).ForEach(fixture => fixture.Owners.Claim ??= claim);
+        var requesting = run.DescribeClass(
+            testClass, fixtures, isBeforeTest: !run.SetUps.AreCreatedOnDemand, blocksWorker: setUp is { QueuesTests: true });
+        fixtures.FindAll(fixture => !fixture.IsRunning).ForEach(fixture => fixture.Owners.Class ??= requesting);
         await Task.WhenAll(fixtures.Select(fixture => fixture.StartAsync())).ConfigureAwait(false);
         return fixtures;
 
@@ -104,8 +105,8 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
 
         // Where the end of a class is not known, its fixture would never come back.
         return setUp is null || run.SetUps.AreCreatedOnDemand
-            ? run.ReusedApplications.BorrowAsync(type, run, claim: null)
-            : run.ReusedApplications.BorrowAsync(type, setUp, run.CreateClaim(testClass, [], isBeforeTest: true));
+            ? run.ReusedApplications.GetAsync(type, run, testClass: null)
+            : run.ReusedApplications.GetAsync(type, setUp, run.DescribeClass(testClass, [], isBeforeTest: true));
     }
 
     /// <summary>Starts the fixtures of the run, and returns those that a class asks for in its constructor.</summary>

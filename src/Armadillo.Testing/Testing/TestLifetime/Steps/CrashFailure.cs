@@ -10,7 +10,7 @@ internal sealed class CrashFailure(TopologyLease lease) : TestStep
             return Task.CompletedTask;
         }
 
-        lease.TestBed.CrashWasReported = true;
+        lease.TestBed.NoteCrashReported();
         foreach (var (report, number) in lease.Topology.CrashReports.ForCurrentTest.Select((report, index) => (report, index + 1)))
         {
             Attach(report, number);

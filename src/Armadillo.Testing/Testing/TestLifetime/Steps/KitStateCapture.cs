@@ -7,7 +7,7 @@ internal sealed class KitStateCapture(TopologyLease lease) : RestoringStep
 {
     public override async Task BeginAsync()
     {
-        if (lease.IsShared || lease.TestBed.RememberedTopology == lease.Topology)
+        if (lease.IsShared || lease.TestBed.HasKitState)
         {
             return;
         }
@@ -17,7 +17,7 @@ internal sealed class KitStateCapture(TopologyLease lease) : RestoringStep
             await cleanup.RememberAsync(lease.Run.CancellationToken).ConfigureAwait(false);
         }
 
-        lease.TestBed.RememberedTopology = lease.Topology;
+        lease.TestBed.NoteKitState();
     }
 
     /// <summary><see cref="ServerState"/> lets the kits return to this state, while it restores the servers.</summary>

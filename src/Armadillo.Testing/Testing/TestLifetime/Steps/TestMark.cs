@@ -5,7 +5,7 @@ internal sealed class TestMark(TopologyLease lease) : TestStep
 {
     public override Task BeginAsync()
     {
-        lease.TestBed.TestCount++;
+        lease.TestBed.NoteTestBegun();
         lease.Topology.Events.CurrentTest = lease.IsShared ? null : lease.Run.Test.DisplayName;
         lease.Topology.Events.Append(new TestStarted { Test = lease.Run.Test.DisplayName });
         return Task.CompletedTask;

@@ -16,17 +16,25 @@ namespace Armadillo.Testing.Fixtures;
 /// Passes the servers of a disposed fixture on to the next equal one. Both must run the same application, the servers must hold nothing
 /// but what its startup has written, and no client of the earlier fixture may be left.
 /// </summary>
-internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
+/// <param name="run">The run.</param>
+/// <param name="plan">The plan of the fixture that has the servers now.</param>
+/// <param name="member">The servers.</param>
+/// <param name="testClass">The class of that fixture; null for a fixture that code starts.</param>
+internal sealed class ServerHandover(AssemblyRun run, FixturePlan plan, PooledTestBed member, RequestingClass? testClass)
 {
     /// <summary>Whether an earlier fixture has had the servers.</summary>
-    public bool IsTakenOver => !hold.IsFirst;
+    public bool IsTakenOver => member.TestBed != plan.TestBed;
 
     /// <summary>Whether the next fixture may get the servers.</summary>
-    public bool CanBeKept => TestBed is { UnusableReason: null, NeedsReplacement: false }
+    public bool CanBeKept => !run.HasEnded && TestBed.State == TestBedState.Running
         && Baseline is { HasOnlyFixtureData: true, HasOnlyOwnKitServers: true } && !HasKeptObjects
         && (HasOwnApplication ? CanBeRewound : TestBed.CanBeReplaced && !SetUpData.Of(TestBed).HasSaved);
 
-    private TestBed TestBed => hold.TestBed;
+    private TestBed TestBed => member.TestBed;
+
+    private FixtureIdentity Identity => plan.Identity.Value;
+
+    private bool HasEnded => run.EndedHandovers.Includes(Identity.FixtureType);
 
     private Topology Topology => TestBed.Topology;
 
@@ -35,12 +43,11 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
     private TopologyBaseline Baseline => Store.GetOrigin(Topology);
 
     /// <summary>Whether each fixture starts the application again. A baseline application runs only once for its servers.</summary>
-    private bool HasOwnApplication => hold.Identity.Application is not null;
+    private bool HasOwnApplication => plan.Sharing.Mode == SharingMode.ApplicationHandover;
 
     private bool HasKeptObjects => Baseline.Servers.Any(server => server.HasKeptObjects);
 
-    private bool CanBeRewound =>
-        run.SharedTestBeds.MayHandOver(hold.Identity) && Topology.Parts is { HeldFailurePoints.IsEmpty: true, Faults.Active: [] };
+    private bool CanBeRewound => !HasEnded && Topology.Parts is { HeldFailurePoints.IsEmpty: true, Faults.Active: [] };
 
     /// <summary>Returns whether code depends on no object, such as its fixture or the fixtures of other servers.</summary>
     public static bool CapturesNothing(Delegate code)
@@ -55,7 +62,7 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
             && type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).Length == 0);
     }
 
-    /// <summary>Brings the servers of an earlier fixture exactly to the state after the startup, or stops them.</summary>
+    /// <summary>Brings the servers of an earlier fixture exactly to the state after the startup, if that is possible.</summary>
     public async Task<bool> TryTakeAsync(CancellationToken cancellationToken)
     {
         string? refusal;
@@ -82,28 +89,26 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
         }
 
         run.WriteProgress(Topology.HideSecrets($"[{Topology.Name}] not taken over, because {refusal}"));
-        await run.SharedTestBeds.DiscardAsync(hold).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
         return false;
     }
 
     /// <summary>Lets all later fixtures of this type start servers of their own.</summary>
     public void GiveUp(string reason)
     {
-        run.SharedTestBeds.EndHandovers(hold.Identity, Topology.HideSecrets(reason));
+        run.EndedHandovers.Add(Identity.FixtureType, Topology.HideSecrets(reason));
         if (IsTakenOver)
         {
-            run.SharedTestBeds.WarnIfNotHandedOver(hold.Identity);
+            run.EndedHandovers.WarnIfIncluded(Identity.FixtureType);
         }
     }
 
-    public void SaveConfiguration(IConfiguration configuration) => hold.Entry.Configuration = ListSettings(configuration);
+    public void SaveConfiguration(IConfiguration configuration) => member.Configuration = ListSettings(configuration);
 
     /// <summary>Returns a key whose value differs from that at the first start, which may have stored it; null for none.</summary>
     public string? FindChangedSetting(IConfiguration configuration)
     {
         var settings = ListSettings(configuration);
-        settings.SymmetricExceptWith(hold.Entry.Configuration);
+        settings.SymmetricExceptWith(member.Configuration);
         return settings.Select(setting => setting.Key).FirstOrDefault();
     }
 
@@ -132,14 +137,14 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
                 GiveUp(obstacle);
             }
 
-            if (!run.SharedTestBeds.MayHandOver(hold.Identity) || !await TryCaptureAsync(cancellationToken).ConfigureAwait(false))
+            if (HasEnded || !await TryCaptureAsync(cancellationToken).ConfigureAwait(false))
             {
                 return;
             }
         }
 
         Baseline.MakeFinal();
-        if (createsData || hold.Claim is not { IsBeforeTest: true })
+        if (createsData || testClass is not { IsBeforeTest: true })
         {
             Store.Branch(Topology);
         }
@@ -175,7 +180,7 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
             return "it registers services, which may depend on its application";
         }
 
-        if (hold.Identity.ExcludesFromReset)
+        if (Identity.ExcludesFromReset)
         {
             return "the data in ExcludeFromReset would reach the next class";
         }
@@ -187,12 +192,12 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
             return $"no kit can restore {other.Name} for another application";
         }
 
-        return CopyConflicts.Find(spec) ?? hold.Identity.Obstacle;
+        return CopyConflicts.Find(spec) ?? Identity.Obstacle;
     }
 
     private async Task<string?> FindLastingRefusalAsync(CancellationToken cancellationToken)
     {
-        if (!hold.Identity.CanShareWith(hold.Entry.Starter))
+        if (!Identity.CanShareWith(member.Identity))
         {
             return "the instances of the fixture differ in their fields, settings or servers";
         }
@@ -213,9 +218,7 @@ internal sealed class ServerHandover(AssemblyRun run, SharedTestBeds.Hold hold)
         if (HasOwnApplication)
         {
             await SetUpData.Of(TestBed).RewindAsync(TestBed, cancellationToken).ConfigureAwait(false);
-            TestBed.Preparations.Reset();
-            TestBed.RememberedTopology = null;
-            TestBed.TestCount = 0;
+            TestBed.ForgetFixtures();
             if (Baseline.Servers.Any(server => server.HasAdvancedSequences))
             {
                 GiveUp("its HiLo sequences have advanced, and no reset sets them back");

@@ -1,0 +1,274 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Native;
+using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Specs;
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.Fixtures;
+
+/// <summary>
+/// Carries out the <see cref="Sharing"/> of one fixture: starts a test bed or gets one from the pool, creates the fixture's data, and
+/// releases the test bed at the end.
+/// </summary>
+internal sealed class FixtureServers(FixtureDefinition definition)
+{
+    private readonly AsyncLocal<bool> _isCallerPreparing = new();
+    private volatile Sharing? _sharing;
+    private TestBed? _testBed;
+
+    /// <summary>The request that has got the test bed, and its member; null for <see cref="SharingMode.Private"/>.</summary>
+    private (PoolRequest Request, PooledTestBed Member)? _pooled;
+
+    /// <summary>Null until the servers run, and again when they have been released.</summary>
+    public TestBed? TestBed => Volatile.Read(ref _testBed);
+
+    /// <inheritdoc cref="Sharing.IsConcurrent"/>
+    public bool AreShared => _sharing is { IsConcurrent: true };
+
+    /// <summary>Null unless the mode is one of the two handovers.</summary>
+    public ServerHandover? Handover { get; private set; }
+
+    /// <summary>Whether the calling code creates the data of the fixture, also on a fresh topology after a crash.</summary>
+    public bool IsCallerPreparing => _isCallerPreparing.Value;
+
+    private AssemblyRun? Run => definition.Fixture.AssemblyRun;
+
+    private Pool Pool => Run!.Pool;
+
+    /// <param name="needsOwnServers">See <see cref="SharingFacts.IsStartedByCode"/>.</param>
+    /// <param name="caller">See <see cref="StartAttempt.Caller"/>.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    public async Task StartAsync(bool needsOwnServers, object? caller, CancellationToken cancellationToken)
+    {
+        var plan = TestBedFactory.Create(definition, Run, needsOwnServers);
+        var owners = definition.Fixture.Owners;
+        var attempt = new StartAttempt(definition.Fixture.GetType(), plan.Identity)
+        {
+            Caller = caller,
+            IsDeclaredApplication = definition.Fixture.HasApplication && (owners.IsSupplied || owners.Class is not null),
+        };
+        if (Run?.FailedStarts.Find(attempt) is { } earlier)
+        {
+            await plan.TestBed.DisposeAsync().ConfigureAwait(false);
+            earlier.Throw();
+        }
+
+        try
+        {
+            while (!await TryGetTestBedAsync(plan, cancellationToken).ConfigureAwait(false))
+            {
+                plan = TestBedFactory.Create(definition, Run, needsOwnServers);
+            }
+
+            attempt.HasServers = true;
+            await ThrowIfApplicationHasFailedAsync(attempt).ConfigureAwait(false);
+            await CreateDataAsync(TestBed!, cancellationToken).ConfigureAwait(false);
+            if (!TestBed!.Preparations.Serves(definition.Fixture))
+            {
+                await MoveToPrivateServersAsync(cancellationToken).ConfigureAwait(false);
+            }
+            else if (_pooled is { } pooled)
+            {
+                Pool.NotePrepared(pooled.Member);
+            }
+
+            Run?.FailedStarts.NoteStarted(attempt);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            Run?.FailedStarts.NoteFailed(attempt, e);
+            throw;
+        }
+    }
+
+    /// <summary>Leaves the test bed to other fixtures, or stops the servers if no other fixture can use them.</summary>
+    public async Task ReleaseAsync(bool mayHandOver)
+    {
+        if (Interlocked.Exchange(ref _testBed, null) is not { } testBed)
+        {
+            return;
+        }
+
+        var test = TestScope.Find(Run);
+        var isHandedOver = mayHandOver && test is null && Handover is { CanBeKept: true };
+        var mustStop = !AreShared && !isHandedOver;
+        if (mustStop)
+        {
+            testBed.BeginStop();
+        }
+
+        if (test is not null)
+        {
+            await test.Leases.ReturnAsync(testBed).ConfigureAwait(false);
+        }
+
+        testBed.Release(definition.Fixture);
+        if (_pooled is { } pooled)
+        {
+            await Pool.ReleaseAsync(pooled.Request, mustStop).ConfigureAwait(false);
+        }
+        else
+        {
+            await testBed.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>False when the test bed that the pool has chosen was of no use, and is gone.</returns>
+    private async Task<bool> TryGetTestBedAsync(FixturePlan plan, CancellationToken cancellationToken)
+    {
+        if (plan.Sharing.Mode == SharingMode.Private)
+        {
+            await StartPrivateAsync(plan, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+
+        var request = CreateRequest(plan);
+        if (await Pool.RequestAsync(request, cancellationToken).ConfigureAwait(false) is not PooledTestBed member)
+        {
+            return false;
+        }
+
+        if (plan.Sharing.IsConcurrent)
+        {
+            ReportSharing(plan, member.TestBed);
+        }
+        else
+        {
+            // Other classes need not wait for an application, whose startup fills no cache.
+            Pool.NotePrepared(member);
+            Handover = new ServerHandover(Run!, plan, member, request.Class);
+            if (Handover.IsTakenOver && !await Handover.TryTakeAsync(cancellationToken).ConfigureAwait(false))
+            {
+                Handover = null;
+                await Pool.ReleaseQuietlyAsync(request, mustStop: true).ConfigureAwait(false);
+                cancellationToken.ThrowIfCancellationRequested();
+                return false;
+            }
+        }
+
+        _pooled = (request, member);
+        Use(member.TestBed, plan.Sharing);
+        return true;
+    }
+
+    private PoolRequest CreateRequest(FixturePlan plan)
+    {
+        var type = definition.Fixture.GetType();
+        Run!.EndedHandovers.WarnIfIncluded(type);
+        var member = new PooledTestBed(plan.TestBed, plan.Identity.Value) { IsExclusive = !plan.Sharing.IsConcurrent };
+        return new PoolRequest(member, plan.Sharing.IsPerClass ? definition.Fixture.Owners.Class : null)
+        {
+            ExpectsHandover = !Run.EndedHandovers.Includes(type),
+        };
+    }
+
+    private async Task StartPrivateAsync(FixturePlan plan, CancellationToken cancellationToken)
+    {
+        if (Run is null)
+        {
+            CheckWithoutAdapter(plan.TestBed.Options);
+        }
+
+        await plan.TestBed.StartOrDisposeAsync(isCopy: false, cancellationToken).ConfigureAwait(false);
+        Use(plan.TestBed, plan.Sharing);
+    }
+
+    private async Task MoveToPrivateServersAsync(CancellationToken cancellationToken)
+    {
+        var request = _pooled!.Value.Request;
+        _pooled = null;
+        Volatile.Write(ref _testBed, null);
+        await Pool.ReleaseAsync(request, mustStop: false).ConfigureAwait(false);
+        var plan = TestBedFactory.Create(definition, Run, needsOwnServers: true) with { Sharing = Sharing.ForChangedFixture };
+        await StartPrivateAsync(plan, cancellationToken).ConfigureAwait(false);
+        await CreateDataAsync(plan.TestBed, cancellationToken).ConfigureAwait(false);
+    }
+
+    private void Use(TestBed testBed, Sharing sharing)
+    {
+        _sharing = sharing;
+        Volatile.Write(ref _testBed, testBed);
+        Run?.WriteProgress($"[{testBed.Topology.Name}] {sharing.Describe()}");
+    }
+
+    private void ReportSharing(FixturePlan plan, TestBed shared)
+    {
+        var topology = shared.Topology;
+        if (shared != plan.TestBed)
+        {
+            Run!.WriteProgress($"[{topology.Name}] shared, runs in {topology.Workspace.Directory}");
+            if (plan.Sharing.CauseOfTurns is { } cause)
+            {
+                shared.NoteTurns(cause);
+            }
+        }
+        else if (plan.Identity.Value.Obstacle is { } obstacle)
+        {
+            Run!.WriteProgress($"[{topology.Name}] may not be shared: {obstacle}");
+        }
+    }
+
+    /// <summary>The applications of parallel classes may have failed while this class was waiting for servers.</summary>
+    private async Task ThrowIfApplicationHasFailedAsync(StartAttempt attempt)
+    {
+        if (attempt.IsDeclaredApplication && Run?.FailedStarts.Find(attempt) is { } earlier)
+        {
+            await ReleaseAsync(mayHandOver: false).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            earlier.Throw();
+        }
+    }
+
+    private void CheckWithoutAdapter(TestOptions options)
+    {
+        var assemblies = AssemblyAttributeCheck.FindTestAssemblies().Where(assembly => !AssemblyAttributeCheck.HasLateRun(assembly));
+        AssemblyAttributeCheck.ThrowIfAttributeDisplaced(assemblies);
+        AssemblyAttributeCheck.ThrowIfAttributeRequired(assemblies, options);
+        if (AssemblyAttributeCheck.DescribeIneffectiveOption(options) is { } problem)
+        {
+            ConsoleLine.Write($"[{definition.Name}] {problem}");
+        }
+    }
+
+    private async Task CreateDataAsync(TestBed testBed, CancellationToken cancellationToken)
+    {
+        // What a class creates may depend on its constructor or on what it overrides, so each class creates its own.
+        var dataKey = definition.CreatesData ? definition.Fixture.GetType() : typeof(FixtureServers);
+        if (definition.CreatesData || definition.GetBaselineApplication() is not null)
+        {
+            testBed.NoteFixtureData();
+        }
+
+        try
+        {
+            var preparation = new Preparation(definition.Fixture, dataKey, token => PrepareAsync(testBed, token))
+            {
+                IsRecorded = definition.CreatesData && AreShared,
+                CanHaveOwnServers = () => CopyConflicts.Find(testBed.Topology.Plan.Spec) is null,
+                Warn = testBed.WarnOnce,
+            };
+            await testBed.CreateDataAsync(preparation, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            testBed.Topology.Workspace.Keep(definition.GetBaselineApplication() is null
+                ? $"{definition.Name}.OnStartedAsync failed"
+                : $"{definition.Name} could not create its data");
+            await ReleaseAsync(mayHandOver: false).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    private async Task PrepareAsync(TestBed testBed, CancellationToken cancellationToken)
+    {
+        _isCallerPreparing.Value = true;
+        ResourceOwner.ForFixture().Enter();
+        if (definition.GetBaselineApplication() is { } application)
+        {
+            await BaselineApplicationRun.RunAsync(application, testBed, cancellationToken).ConfigureAwait(false);
+        }
+
+        await definition.OnStartedAsync(cancellationToken).ConfigureAwait(false);
+        await testBed.Topology.Parts.HeldFailurePoints.ConfirmAsync(owner: null, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -212,7 +212,7 @@ public sealed partial class ArchitectureTests
         return null;
     }
 
-    /// <summary>Returns the uses by the symbols of the compiled core. The sources add constants, which the compiler inlines.</summary>
+    /// <summary>Returns the uses by the symbols of the compiled core. A constant leaves no symbol, because it is inlined.</summary>
     private static Dictionary<string, Dictionary<string, string>> FindCoreUses()
     {
         var declarations =
@@ -223,7 +223,7 @@ public sealed partial class ArchitectureTests
                 Name: $"{Namespace().Match(code).Groups["name"].Value}.{type.Groups["name"].Value}",
                 Folder: GetFolder(Path.GetRelativePath(_core, path).Split(Path.DirectorySeparatorChar)));
         var folders = declarations.Distinct().ToDictionary(type => type.Name, type => type.Folder, StringComparer.Ordinal);
-        var uses = FindUses(_core);
+        var uses = new Dictionary<string, Dictionary<string, string>>(StringComparer.Ordinal);
         foreach (var (user, used) in CompiledReferences.Read(typeof(Topology).Assembly.Location))
         {
             if (folders.TryGetValue(user, out var folder) && folders.TryGetValue(used, out var other) && other != folder)

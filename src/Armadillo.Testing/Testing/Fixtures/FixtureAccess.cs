@@ -93,7 +93,7 @@ internal sealed class FixtureAccess
 
     public bool IsCreatedBy(SetUpScope scope) => scope == _owningScope;
 
-    public bool IsPrivateTo(SetUpScope scope) => IsCreatedBy(scope) && !Host.SharesServers;
+    public bool IsPrivateTo(SetUpScope scope) => IsCreatedBy(scope) && !Host.Servers.AreShared;
 
     /// <summary>Returns the scope whose set-up or teardown the calling code is; null for tests, and for code that serves all.</summary>
     public SetUpScope? FindCallingScope()
@@ -179,7 +179,8 @@ internal sealed class FixtureAccess
                 $"{_definition.Name} is starting; its topology is available in OnStartedAsync and in tests.");
         }
 
-        throw new ObjectDisposedException(_definition.Name, $"{_definition.Name} was disposed; its topology is stopped.");
+        var explanation = Declarations.Owners.ExplainDisposal(_definition.Name, CurrentTest);
+        throw new ObjectDisposedException(_definition.Name, explanation ?? $"{_definition.Name} was disposed; its topology is stopped.");
     }
 
     /// <summary>Blocks until the calling test has the topology, if it needs that.</summary>

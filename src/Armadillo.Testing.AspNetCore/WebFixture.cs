@@ -64,6 +64,7 @@ public abstract class WebFixture<TProgram> : WebFixtureBase<TProgram>
     public IDictionary<string, string> Settings => _settings.Templates;
 
     /// <inheritdoc cref="TopologyFixture{TSpec}.TestsShareData" path="/*[not(self::example)]"/>
+    /// <value>True if the tests of this instance share their data. Another instance never gets its servers.</value>
     public virtual bool TestsShareData { get; init; }
 
     /// <summary>The fixture of the servers, which has the sweeps, as in <c>shop.Servers.SweepRacesAsync(…)</c>.</summary>
@@ -142,7 +143,7 @@ public abstract class WebFixture<TProgram> : WebFixtureBase<TProgram>
         _settings.Keep(name);
     }
 
-    /// <summary>Override this method to create data for all tests. It is called once, after the application has started.</summary>
+    /// <summary>Override this method to create data for all tests. Each instance calls it once, after its application starts.</summary>
     protected virtual Task OnStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>

@@ -58,6 +58,8 @@ public sealed class ApplicationStartTests
         await shop.StartAsync();
 
         Assert.Equal(shop.Topology["Notes"].Access["connectionString"], shop.Services.GetRequiredService<IConfiguration>()["Early"]);
+        var copy = shop.WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Notes", "mine"));
+        Assert.Equal("mine", copy.Services.GetRequiredService<IConfiguration>()["Early"]);
     }
 
     [Theory]
@@ -66,6 +68,7 @@ public sealed class ApplicationStartTests
     public async Task Kestrel_takes_a_free_port(string? ownAddress)
     {
         await using var shop = new Scripted().With(builder => builder.Build().RunAsync(ownAddress));
+        shop.Settings["AllowedHosts"] = "localhost";
         shop.UseKestrel();
         await shop.StartAsync();
 

@@ -25,7 +25,7 @@ public sealed class EarlierClassTests
     }
 
     [Theory]
-    [InlineData(typeof(Failing), 1, 3)]
+    [InlineData(typeof(Failing), 1, 4)]
     [InlineData(typeof(Failing), 9, 2)]
     [InlineData(typeof(FailingWithMock), 9, 2)]
     public async Task A_failed_application_is_started_once_more(Type fixture, int failureCount, int startCount)
@@ -36,7 +36,7 @@ public sealed class EarlierClassTests
         for (var number = 1; number <= 3; number++)
         {
             var error = await Record.ExceptionAsync(() => classes.BeginAsync(typeof(Tuple<>).MakeGenericType(fixture)));
-            Assert.Equal(number > failureCount, error is null);
+            Assert.Equal(failureCount == 1, error is null);
         }
 
         Assert.Equal(startCount, _startCount);

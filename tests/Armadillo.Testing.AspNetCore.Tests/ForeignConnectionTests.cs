@@ -5,6 +5,7 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Armadillo.Testing.AspNetCore.Tests;
@@ -56,6 +57,19 @@ public sealed class ForeignConnectionTests
             await using var copy = tests.Fixture.WithWebHostBuilder(_ => { });
             await copy.CreateClient().GetAsync("/");
         }
+    }
+
+    [Fact]
+    public async Task A_service_that_a_test_calls_gets_a_warning()
+    {
+        await using var tests = Run(() => CreateShop());
+        await tests.Fixture.StartAsync();
+        using var development = new DevelopmentServer(tests.Fixture.Topology["Shop"]);
+        _address = development.ConnectionString;
+
+        await tests.RunAsync(() => QueryAsync(tests.Fixture.Services.GetRequiredService<IConfiguration>()));
+
+        Assert.Contains($"has connected to PostgreSQL at {development.Address}", Assert.Single(_console), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -58,6 +58,12 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
     }
 
     [Fact]
+    public async Task A_plain_address_counts_under_the_name_of_its_product() => Assert.Contains(
+        "Redis at c.invalid:7001",
+        (await Record.ExceptionAsync(() => StartAsync("Redis:Configuration", "c.invalid:7001", _ => Task.CompletedTask))).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
     public async Task A_host_is_read_with_the_port_beside_it()
     {
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(
@@ -118,6 +124,7 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
         await using var copy = shop.Copy(async builder =>
         {
             builder.Configuration.AddInMemoryCollection([new(key, value), new("Db:Port", "5432"), new("Unread", "redis://a.invalid")]);
+            builder.Configuration["Reports:OnSameServer"] = "Host=localhost;Database=reports";
             await useAsync(builder.Configuration[key]!);
             await builder.Build().RunAsync();
         });

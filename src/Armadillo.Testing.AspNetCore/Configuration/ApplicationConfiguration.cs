@@ -17,7 +17,7 @@ internal sealed class ApplicationConfiguration
     private readonly FixtureSettings _settings;
     private readonly IWebHostBuilder _webHost;
     private readonly ApplicationWatch _watch;
-    private readonly HashSet<string> _fixtureKeys = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, string> _fixtureValues = new(StringComparer.OrdinalIgnoreCase);
     private readonly ConcurrentDictionary<string, string?> _testValues = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>What <c>GetSetting</c> returns without a call of <c>UseSetting</c>.</summary>
@@ -47,7 +47,7 @@ internal sealed class ApplicationConfiguration
     {
         foreach (var (key, value) in _settings.Resolve())
         {
-            _fixtureKeys.Add(key);
+            _fixtureValues[key] = value;
             if (!HasSetting(key))
             {
                 _webHost.UseSetting(key, value);
@@ -65,6 +65,7 @@ internal sealed class ApplicationConfiguration
 
     public IHost Build(IHostBuilder host)
     {
+        HostBuilderMethod.UpdateArguments(host, key => TryGetReplacement(key, out var value) ? value : null);
         host.ConfigureAppConfiguration((context, configuration) =>
         {
             AddTestSources(configuration.Sources.Except(_applicationSources));
@@ -74,6 +75,7 @@ internal sealed class ApplicationConfiguration
         host.ConfigureServices((context, _) =>
         {
             RefuseUnreplaced((IConfigurationRoot)context.Configuration);
+            WarnOfHiddenExtensions((IConfigurationRoot)context.Configuration);
             _isChecked = true;
         });
         return EarlyConfiguration.Build(host, _webHost, StayOnTop);
@@ -82,7 +84,7 @@ internal sealed class ApplicationConfiguration
     public IEnumerable<ConfiguredValue> ListValues() => _getRoot is null ? [] : Describe(_getRoot()).List();
 
     /// <summary>Returns whether the fixture or a test has set a key.</summary>
-    public bool IsSetByTest(string key) => _fixtureKeys.Contains(key) || _testValues.ContainsKey(key) || HasSetting(key);
+    public bool IsSetByTest(string key) => _fixtureValues.ContainsKey(key) || _testValues.ContainsKey(key) || HasSetting(key);
 
     public void ThrowIfRefused()
     {
@@ -145,7 +147,7 @@ internal sealed class ApplicationConfiguration
     private bool TryGetReplacement(string key, out string? value)
     {
         value = null;
-        var isOfFixture = _fixtureKeys.Contains(key);
+        var isOfFixture = _fixtureValues.ContainsKey(key);
         if (!isOfFixture && !FixtureSettings.IsConnectionString(key))
         {
             return false;
@@ -172,7 +174,38 @@ internal sealed class ApplicationConfiguration
             return IsConfigured(configuration, key);
         }
 
-        return !string.IsNullOrWhiteSpace(replacement) && IsInFile(configuration, key, replacement);
+        // A change with += reaches every source, including those of files.
+        return !string.IsNullOrWhiteSpace(replacement) && IsInFile(configuration, key, replacement) && !Extends(key, replacement);
+    }
+
+    private bool Extends(string key, string value) => _fixtureValues.GetValueOrDefault(key) is { Length: > 0 } own
+        && value != own && value.StartsWith(own, StringComparison.Ordinal);
+
+    /// <summary>An application can also append to a connection string by adding a source.</summary>
+    private void WarnOfHiddenExtensions(IConfigurationRoot configuration)
+    {
+        foreach (var provider in configuration.Providers.OfType<MemoryConfigurationProvider>())
+        {
+            foreach (var key in _fixtureValues.Keys.Where(FixtureSettings.IsConnectionString))
+            {
+                if (provider.TryGet(key, out var value) && value is not null && Extends(key, value))
+                {
+                    WarnIfIgnored(key, value);
+                }
+            }
+        }
+    }
+
+    private void WarnIfIgnored(string key, string changed)
+    {
+        TryGetReplacement(key, out var kept);
+        kept ??= "";
+
+        // The user may have followed the warning, so that the fixture's value already ends with the appended text.
+        if (!changed.StartsWith(kept, StringComparison.Ordinal) || !kept.EndsWith(changed[kept.Length..], StringComparison.Ordinal))
+        {
+            _watch.Warn(_settings.DescribeIgnoredChange(key));
+        }
     }
 
     private void RefuseUnreplaced(IConfigurationRoot configuration)
@@ -189,7 +222,7 @@ internal sealed class ApplicationConfiguration
     /// <summary>A builder that gets no arguments, or that runs no hosting startups, is out of reach until <c>Build</c>.</summary>
     private void RefuseIfOwnValueWasVisible(ConfigurationManager manager)
     {
-        foreach (var key in _fixtureKeys)
+        foreach (var key in _fixtureValues.Keys)
         {
             TryGetReplacement(key, out var replacement);
             if (manager[key] is { Length: > 0 } visible && visible != replacement)
@@ -208,7 +241,7 @@ internal sealed class ApplicationConfiguration
 
         /// <summary>Lets sections list the keys.</summary>
         public override void Load() =>
-            Data = owner._fixtureKeys.ToDictionary(key => key, string? (_) => null, StringComparer.OrdinalIgnoreCase);
+            Data = owner._fixtureValues.Keys.ToDictionary(key => key, string? (_) => null, StringComparer.OrdinalIgnoreCase);
 
         public override bool TryGet(string key, out string? value)
         {
@@ -233,14 +266,10 @@ internal sealed class ApplicationConfiguration
             {
                 owner._testValues[key] = value;
             }
-            else if (owner._fixtureKeys.Contains(key) && owner.TryGetReplacement(key, out var kept) && !Includes(kept ?? "", value ?? ""))
+            else if (owner._fixtureValues.ContainsKey(key))
             {
-                owner._watch.Warn(owner._settings.DescribeIgnoredChange(key));
+                owner.WarnIfIgnored(key, value ?? "");
             }
         }
-
-        /// <summary>Returns whether a change only appends text that the fixture's value already ends with.</summary>
-        private static bool Includes(string kept, string changed) =>
-            changed.StartsWith(kept, StringComparison.Ordinal) && kept.EndsWith(changed[kept.Length..], StringComparison.Ordinal);
     }
 }

@@ -19,10 +19,13 @@ internal static class HostBuilderMethod
             return null;
         }
 
-        string[] arguments = [.. settings.Resolve().Select(setting => $"--{setting.Key}={setting.Value}")];
+        var values = settings.Resolve();
+        string[] arguments = [.. values.Select(setting => Write(setting.Key, setting.Value))];
         try
         {
-            return ((IHostBuilder?)method.Invoke(null, [arguments]))?.UseEnvironment(Environments.Development);
+            var builder = (IHostBuilder?)method.Invoke(null, [arguments]);
+            builder?.Properties[typeof(Call)] = new Call([.. values.Keys], arguments);
+            return builder?.UseEnvironment(Environments.Development);
         }
         catch (TargetInvocationException)
         {
@@ -30,4 +33,17 @@ internal static class HostBuilderMethod
             return null;
         }
     }
+
+    /// <summary>Puts the values of later <c>UseSetting</c> calls into the arguments, which a builder reads only in <c>Build</c>.</summary>
+    public static void UpdateArguments(IHostBuilder builder, Func<string, string?> getValue)
+    {
+        if (builder.Properties.TryGetValue(typeof(Call), out var property) && property is Call call)
+        {
+            Array.ConvertAll(call.Keys, key => Write(key, getValue(key))).CopyTo(call.Arguments, index: 0);
+        }
+    }
+
+    private static string Write(string key, string? value) => $"--{key}={value}";
+
+    private sealed record Call(string[] Keys, string[] Arguments);
 }

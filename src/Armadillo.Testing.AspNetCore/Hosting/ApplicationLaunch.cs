@@ -54,7 +54,7 @@ internal sealed class ApplicationLaunch
             services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter>(new RequestFilter(_servers, Watch, _log)));
             if (Watch.Options.FreeKestrelPort)
             {
-                services.AddSingleton<IStartupFilter>(new FreePortFilter(_configuration));
+                new FreePortFilter(_configuration).AddTo(services);
             }
         });
     }
@@ -90,6 +90,6 @@ internal sealed class ApplicationLaunch
     }
 
     private IEnumerable<ConfiguredValue> ListValues() => _settings.AllowedAddresses
-        .Select(address => new ConfiguredValue(key: "", address, ValueOrigin.Allowed))
+        .Select(address => new ConfiguredValue(key: "", address, ValueOrigin.AllowedAddress))
         .Concat(_configuration?.ListValues() ?? []);
 }

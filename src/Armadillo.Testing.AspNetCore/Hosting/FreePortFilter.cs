@@ -1,5 +1,6 @@
 using Armadillo.Testing.AspNetCore.Configuration;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.HostFiltering;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
@@ -11,7 +12,19 @@ namespace Armadillo.Testing.AspNetCore.Hosting;
 /// <summary>Moves Kestrel to free ports. A filter runs after the host has collected the addresses, and before Kestrel binds them.</summary>
 internal sealed class FreePortFilter(ApplicationConfiguration configuration) : IStartupFilter
 {
+    /// <summary>Kestrel cannot choose a port for the name localhost.</summary>
+    private const string Host = "127.0.0.1";
+
     private static readonly string[] _keys = [WebHostDefaults.ServerUrlsKey, WebHostDefaults.HttpPortsKey, WebHostDefaults.HttpsPortsKey];
+
+    public void AddTo(IServiceCollection services) => services.AddSingleton<IStartupFilter>(this)
+        .AddOptions<HostFilteringOptions>().PostConfigure<IServer>(static (options, server) =>
+        {
+            if (server is not TestServer && options.AllowedHosts.Contains("localhost", StringComparer.OrdinalIgnoreCase))
+            {
+                options.AllowedHosts = [.. options.AllowedHosts, Host];
+            }
+        });
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
@@ -27,7 +40,7 @@ internal sealed class FreePortFilter(ApplicationConfiguration configuration) : I
         {
             var schemes = addresses.Select(address => address.Split(':')[0]).DefaultIfEmpty(Uri.UriSchemeHttp).Distinct().ToList();
             addresses.Clear();
-            schemes.ForEach(scheme => addresses.Add($"{scheme}://127.0.0.1:0"));
+            schemes.ForEach(scheme => addresses.Add($"{scheme}://{Host}:0"));
         }
     };
 }

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ForeignServers;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -10,9 +11,12 @@ namespace Armadillo.Testing.AspNetCore.Hosting;
 /// <param name="thrown">The exceptions of <c>Main</c>.</param>
 internal sealed class StartCheck(ApplicationWatch watch, RecentLog log, ThrownExceptions thrown)
 {
+    private int _hostCount;
+
     /// <summary>Builds a host whose start is checked.</summary>
     public IHost Build(Func<IHost> build)
     {
+        _hostCount++;
         try
         {
             return new CheckedHost(build(), this);
@@ -21,6 +25,18 @@ internal sealed class StartCheck(ApplicationWatch watch, RecentLog log, ThrownEx
         {
             // Main has caught its exception, and the factory says only that no host was built.
             throw new InvalidOperationException(Describe(e.Message), e);
+        }
+    }
+
+    private static IEnumerable<BackgroundService> FindWorkers(IHost host)
+    {
+        try
+        {
+            return host.Services.GetServices<IHostedService>().OfType<BackgroundService>();
+        }
+        catch (ObjectDisposedException)
+        {
+            return [];
         }
     }
 
@@ -39,8 +55,12 @@ internal sealed class StartCheck(ApplicationWatch watch, RecentLog log, ThrownEx
             throw new InvalidOperationException(Describe(Ended), thrown.Last ?? e);
         }
 
-        if (lifetime.ApplicationStarted.IsCancellationRequested && !lifetime.ApplicationStopping.IsCancellationRequested)
+        // The hosts of one builder share a signal, so the start of one host ends the wait for all.
+        var mayHaveStarted = lifetime.ApplicationStarted.IsCancellationRequested || _hostCount > 1;
+        if (mayHaveStarted && !lifetime.ApplicationStopping.IsCancellationRequested)
         {
+            lifetime.ApplicationStopping.Register(
+                () => HookBoundary.Run("find why an application stops", () => WarnOfFailed(FindWorkers(host))));
             return;
         }
 
@@ -51,6 +71,20 @@ internal sealed class StartCheck(ApplicationWatch watch, RecentLog log, ThrownEx
         }
 
         watch.Warn(Describe(Ended));
+    }
+
+    /// <summary>A worker that fails stops the host, and tests then get only an <see cref="ObjectDisposedException"/>.</summary>
+    private void WarnOfFailed(IEnumerable<BackgroundService> workers)
+    {
+        foreach (var worker in workers)
+        {
+            if (worker.ExecuteTask?.Exception?.InnerException is { } error)
+            {
+                var text = $"The application stops, and its {worker.GetType().Name} has failed: {error.GetType().Name}: {error.Message}";
+                watch.Warn(text);
+                watch.WriteOutput(text);
+            }
+        }
     }
 
     private string Describe(string cause)

@@ -35,10 +35,10 @@ public sealed class SharingTests
         var web = _ofClass with { HasApplication = true, PoolSize = null };
 
         Check(SharingMode.ApplicationHandover, web);
+        Check(SharingMode.ReusedFixture, web with { BelongsToClass = false, ReusesApplication = true });
         Check(
             SharingMode.Private,
             web with { BelongsToClass = false },
-            web with { BelongsToClass = false, ReusesApplication = true },
             web with { TestsShareData = true },
             web with { Setting = TopologySharing.Fixture });
     }

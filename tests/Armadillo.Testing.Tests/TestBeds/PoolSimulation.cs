@@ -78,7 +78,7 @@ internal sealed class PoolSimulation
     private void BeginClass()
     {
         _freeMemory = Chance(10) ? 0 : long.MaxValue;
-        var testClass = new RequestingClass { CanShare = _ => false, BlocksWorker = _queuesTests };
+        var testClass = new RequestingClass { CanShare = _ => false, BlocksWorker = _queuesTests, MayAwait = Chance(50) };
         var kinds = Enumerable.Range(0, _fixturesPerClass).Select(_ => _random.Next(5)).Distinct().ToList();
         var results = new List<(PoolRequest Request, Member? Member)>();
         kinds.ForEach(kind => Request(kind, testClass, (request, member) =>
@@ -238,9 +238,9 @@ internal sealed class PoolSimulation
 
     private bool Chance(int percent) => _random.Next(100) < percent;
 
-    private sealed class Member(int kind, int poolSize) : IPoolMember
+    internal sealed class Member(int kind, int poolSize) : IPoolMember
     {
-        public required Action Retry { get; init; }
+        public Action Retry { get; init; } = static () => { };
 
         public bool HasStarted { get; set; }
 
@@ -257,6 +257,8 @@ internal sealed class PoolSimulation
         public bool IsUnusable { get; set; }
 
         public bool HasClassData => false;
+
+        public bool KeepsTestData { get; init; }
 
         public bool MayHaveHosts { get; set; }
 

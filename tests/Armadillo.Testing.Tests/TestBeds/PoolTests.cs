@@ -160,6 +160,21 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
         Assert.Empty(_run.TimeSummary.Describe(TimeSpan.FromHours(5)));
     }
 
+    [Fact]
+    public async Task The_servers_of_a_failed_seed_go_to_no_other_class()
+    {
+        Topology? seeded = null;
+        _choices.OnStarted = () =>
+        {
+            seeded = _run.Fixtures[0].TestBed!.Topology;
+            throw new IOException("on purpose");
+        };
+        await Assert.ThrowsAsync<IOException>(_classes.BeginAsync<Sleeper>);
+        _choices.OnStarted = null;
+
+        Assert.NotSame(seeded, (await _classes.BeginAsync<Sleeper>()).Topology);
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();

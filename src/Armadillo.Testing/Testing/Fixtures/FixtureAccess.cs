@@ -141,7 +141,7 @@ internal sealed class FixtureAccess
 
         if (!Host.IsCallerStarting && Host.State != FixtureState.Running)
         {
-            Host.StartAsync(needsOwnServers: _areServersUsed && CurrentTest is null)
+            Host.StartAsync(needsOwnServers: _areServersUsed && CurrentTest is null, blocksCaller: true)
                 .WaitAsync(CurrentTest?.CancellationToken ?? CancellationToken.None).GetAwaiter().GetResult();
         }
 

@@ -77,14 +77,15 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     /// <param name="needsOwnServers">
     /// Whether code outside of tests relies on the servers, so that equal fixtures must not share them.
     /// </param>
-    public Task StartAsync(bool needsOwnServers)
+    /// <param name="blocksCaller">Whether the caller will wait for the task synchronously.</param>
+    public Task StartAsync(bool needsOwnServers, bool blocksCaller = false)
     {
         lock (_lock)
         {
             Register();
             if (_state == FixtureState.Created)
             {
-                NoteCallingClass();
+                NoteCallingClass(mayAwait: !blocksCaller);
 
                 // On the thread pool, where no synchronization context of a test framework can block the start.
                 _state = FixtureState.Starting;
@@ -129,14 +130,15 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     }
 
     /// <summary>A class fixture with an application may start before the adapter asks for it, to create a client.</summary>
-    private void NoteCallingClass()
+    private void NoteCallingClass(bool mayAwait)
     {
         var fixture = definition.Fixture;
         if (fixture.HasApplication && SetUpScope.Current is { IsWholeRun: false } scope && scope.Declares(fixture.GetType()))
         {
             // The set-up may wait for the start synchronously, on one of a fixed number of threads.
             var blocksWorker = scope.Access == SetUpAccess.None || scope.QueuesTests;
-            fixture.Owners.Class ??= scope.Run.DescribeClass(scope.Type, fixtures: [], isBeforeTest: false, blocksWorker);
+            fixture.Owners.Class ??= scope.Run.DescribeClass(
+                scope.Type, fixtures: [], isBeforeTest: false, blocksWorker, mayAwait && !scope.QueuesTests);
         }
     }
 

@@ -16,6 +16,7 @@ internal sealed class FixtureServers(FixtureDefinition definition)
     private readonly AsyncLocal<bool> _isCallerPreparing = new();
     private volatile Sharing? _sharing;
     private TestBed? _testBed;
+    private StartAttempt? _attempt;
 
     /// <summary>The request that has got the test bed, and its member; null for <see cref="SharingMode.Private"/>.</summary>
     private (PoolRequest Request, PooledTestBed Member)? _pooled;
@@ -43,11 +44,13 @@ internal sealed class FixtureServers(FixtureDefinition definition)
     {
         var plan = TestBedFactory.Create(definition, Run, needsOwnServers);
         var owners = definition.Fixture.Owners;
+        var isDeclared = owners.IsSupplied || owners.IncludesRun || owners.Class is not null;
         var attempt = new StartAttempt(definition.Fixture.GetType(), plan.Identity)
         {
             Caller = caller,
-            IsDeclaredApplication = definition.Fixture.HasApplication && (owners.IsSupplied || owners.Class is not null),
+            IsDeclaredApplication = definition.Fixture.HasApplication && isDeclared,
         };
+        _attempt = attempt;
         if (Run?.FailedStarts.Find(attempt) is { } earlier)
         {
             await plan.TestBed.DisposeAsync().ConfigureAwait(false);
@@ -82,6 +85,9 @@ internal sealed class FixtureServers(FixtureDefinition definition)
         }
     }
 
+    /// <inheritdoc cref="FailedStarts.TryAllowRetry"/>
+    public bool TryAllowRetry() => Run?.FailedStarts.TryAllowRetry(_attempt!) is true;
+
     /// <summary>Leaves the test bed to other fixtures, or stops the servers if no other fixture can use them.</summary>
     public async Task ReleaseAsync(bool mayHandOver)
     {
@@ -106,7 +112,8 @@ internal sealed class FixtureServers(FixtureDefinition definition)
         testBed.Release(definition.Fixture);
         if (_pooled is { } pooled)
         {
-            await Pool.ReleaseAsync(pooled.Request, mustStop).ConfigureAwait(false);
+            // A failed seed may have left rows. The pool stops a shared test bed only if no other fixture is using it.
+            await Pool.ReleaseAsync(pooled.Request, mustStop || !mayHandOver).ConfigureAwait(false);
         }
         else
         {
@@ -117,7 +124,7 @@ internal sealed class FixtureServers(FixtureDefinition definition)
     /// <returns>False when the test bed that the pool has chosen was of no use, and is gone.</returns>
     private async Task<bool> TryGetTestBedAsync(FixturePlan plan, CancellationToken cancellationToken)
     {
-        if (plan.Sharing.Mode == SharingMode.Private)
+        if (plan.Sharing.Mode is SharingMode.Private or SharingMode.ReusedFixture)
         {
             await StartPrivateAsync(plan, cancellationToken).ConfigureAwait(false);
             return true;

@@ -104,6 +104,7 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
     {
         var testBed = Access.GetTestBed();
         var name = testBed.FixtureName;
+        var firstTopology = testBed.Topology;
         testBed.ForbidReplacement($"Fresh servers would have other addresses than those that the application of {name} was started with.");
         var handover = Access.Host.Servers.Handover;
         try
@@ -116,7 +117,7 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
         {
             string[] sentences = [$"{name} failed to start: {e.Message}", .. KitAdvice.Find(testBed.Services, e)];
-            throw new InvalidOperationException(testBed.Topology.HideSecrets(string.Join('\n', sentences)), e);
+            throw new InvalidOperationException(testBed.Topology.HideSecrets(firstTopology.HideSecrets(string.Join('\n', sentences))), e);
         }
 
         if (handover is not null)
@@ -146,11 +147,42 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
         return Topology.CancelOnCrashAsync(token => Task.Run(() => start(token), token).WaitAsync(token), cancellationToken);
     }
 
+    /// <summary>A refusal or a crash gets no second start, which might hide the cause.</summary>
+    private async Task RunWithRetryAsync(Action<CancellationToken> start, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RunAsync(start, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!HookBoundary.IsDeliberate(e) && !cancellationToken.IsCancellationRequested)
+        {
+            if (!Access.Host.Servers.TryAllowRetry())
+            {
+                throw;
+            }
+
+            // The failed start may have left half of its data.
+            var testBed = Access.GetTestBed();
+            var cause = testBed.Topology.HideSecrets(e.GetFirstLine());
+            await testBed.StartAgainAsync(cancellationToken).ConfigureAwait(false);
+            var retry = RunAsync(start, cancellationToken);
+            await retry.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!retry.IsCompletedSuccessfully)
+            {
+                // The second exception may only result from the first, through static state.
+                throw;
+            }
+
+            testBed.WarnOnce?.Invoke($"[{testBed.FixtureName}] warning: the application needed a second start. The first failed: {cause}");
+        }
+    }
+
     private async Task StartOnFreshServersAsync(
         Action<Action<IConfiguration>> start, ServerHandover? handover, CancellationToken cancellationToken)
     {
         var fieldsBefore = _describeFields?.Invoke();
-        await RunAsync(_ => start(configuration => handover?.SaveConfiguration(configuration)), cancellationToken).ConfigureAwait(false);
+        await RunWithRetryAsync(_ => start(configuration => handover?.SaveConfiguration(configuration)), cancellationToken)
+            .ConfigureAwait(false);
         if (fieldsBefore is { FirstOpaquePart: null } && !fieldsBefore.Matches(_describeFields!()))
         {
             // A start on existing data might leave other values there, and a repeated start would leave them twice.

@@ -14,6 +14,9 @@ namespace Armadillo.Testing.ForeignServers;
 public sealed class ApplicationWatch
 {
     private static readonly AsyncLocal<ApplicationWatch?> _current = new();
+
+    /// <summary>The application whose services the calling test code has asked for.</summary>
+    private static readonly AsyncLocal<ApplicationWatch?> _serviceSource = new();
     private static readonly ConditionalWeakTable<Topology, ConcurrentDictionary<ApplicationWatch, bool>> _watches = [];
 
     private readonly TestBed _testBed;
@@ -50,8 +53,8 @@ public sealed class ApplicationWatch
     /// <summary>Whether this is the fixture's own application, and an earlier one has started on the same servers.</summary>
     public bool IsRestart => !IsCopy && _watches.TryGetValue(_topology, out _);
 
-    /// <summary>The watch of the running application that the calling code belongs to; null for other code.</summary>
-    internal static ApplicationWatch? Current => _current.Value is { _hasEnded: false } watch ? watch : null;
+    /// <summary>The watch of the running application that the calling code belongs to, or whose services that code has.</summary>
+    internal static ApplicationWatch? Current => (_current.Value ?? _serviceSource.Value) is { _hasEnded: false } watch ? watch : null;
 
     /// <summary>Whether a test has started the application beside the fixture's own.</summary>
     internal bool IsCopy { get; init; }
@@ -90,7 +93,7 @@ public sealed class ApplicationWatch
     {
         if (Options.FailOnForeignServers && _findings.Find(use => !use.IsTestServer) is { } finding)
         {
-            throw new InvalidOperationException(finding.Message);
+            throw HookBoundary.AsRefusal(new InvalidOperationException(finding.Message));
         }
     }
 
@@ -105,7 +108,11 @@ public sealed class ApplicationWatch
     }
 
     /// <summary>Notes that test code has the application's services, so that any connection may come from one of those services.</summary>
-    public void NoteServicesUsed() => _areServicesUsed = true;
+    public void NoteServicesUsed()
+    {
+        _areServicesUsed = true;
+        _serviceSource.Value = this;
+    }
 
     /// <summary>Ends the checks. A shared thread that the application has started may go on to work for other applications.</summary>
     public void End()
@@ -138,6 +145,12 @@ public sealed class ApplicationWatch
     /// <param name="canRefuse">Whether the driver can handle an exception at this point, and has sent no command yet.</param>
     internal void Check(ObservedConnection connection, bool canRefuse)
     {
+        if (_current.Value is null)
+        {
+            WarnOfTestCode(connection with { IsOfTest = true });
+            return;
+        }
+
         if (!_verdicts.TryGetValue(connection, out var use))
         {
             _servers.FindAll(server => server.IsAt(connection.Address)).ForEach(NoteUsed);
@@ -182,6 +195,15 @@ public sealed class ApplicationWatch
             {
                 NoteUsed(server);
             }
+        }
+    }
+
+    /// <summary>A test's own connections are allowed, and nothing tells them from those of a service. So no test fails.</summary>
+    private void WarnOfTestCode(ObservedConnection connection)
+    {
+        if (_verdicts.TryAdd(connection, null) && _rules.Judge(connection) is { IsTestServer: false } use)
+        {
+            Warn(use.Message);
         }
     }
 

@@ -10,7 +10,11 @@ namespace Armadillo.Testing.ForeignServers;
 /// <param name="Address">The address, with a port.</param>
 /// <param name="Driver">A server of the fixture whose driver has reported the connection; null for a socket.</param>
 /// <param name="HasFailed">Whether the attempt to connect has failed.</param>
-internal readonly record struct ObservedConnection(HostAndPort Address, FixtureServer? Driver, bool HasFailed = false);
+internal readonly record struct ObservedConnection(HostAndPort Address, FixtureServer? Driver, bool HasFailed = false)
+{
+    /// <summary>Whether the caller is test code, which may or may not be calling a service of the application.</summary>
+    public bool IsOfTest { get; init; }
+}
 
 /// <summary>
 /// Reports the activities of sockets and drivers to the <see cref="ApplicationWatch"/> of the calling code. Sockets show new connections

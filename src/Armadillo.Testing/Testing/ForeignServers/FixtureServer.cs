@@ -67,7 +67,7 @@ internal sealed class FixtureServer
     {
         if (value.PortKey is not null)
         {
-            return $"{Write(value.Key, "host")} {Write(value.PortKey, "port")}";
+            return $"{Write(value.Key, "host")} {Write(value.PortKey, "port")} Set the keys of the login and the database in the same way.";
         }
 
         return Write(value.Key, value.Value.Scheme is null ? ConnectionString : "url");

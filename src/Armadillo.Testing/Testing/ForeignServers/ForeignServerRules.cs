@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Topologies;
 
@@ -16,9 +17,14 @@ internal sealed record ForeignUse(string Message, bool IsTestServer = false);
 internal sealed class ForeignServerRules(
     string fixture, Topology topology, List<FixtureServer> servers, Func<IEnumerable<ConfiguredValue>> listValues)
 {
+    private readonly ConcurrentDictionary<string, bool> _readKeys = new(StringComparer.OrdinalIgnoreCase);
+
     public ForeignUse? Judge(ConfiguredValue read)
     {
-        if (read.Origin != ValueOrigin.Application || servers.Find(server => read.Value.BelongsTo(server.Product!)) is not { } server)
+        _readKeys.TryAdd(read.Key, true);
+        var server = servers.Where(server => read.Value.BelongsTo(server.Product!) || IsAddressUnderProductName(read, server))
+            .MaxBy(server => NamesServer(read, server));
+        if (read.Origin != ValueOrigin.Application || server is null)
         {
             return null;
         }
@@ -27,7 +33,13 @@ internal sealed class ForeignServerRules(
         foreach (var address in read.Value.Addresses.Select(address => address with { Port = address.Port ?? product.DefaultPort }))
         {
             // A variable may still hold the address of another fixture. Only a connection to that address does harm.
-            if (!IsOwn(address) && FindTopology(address) is null && !IsAllowed(FindValues(address, product.DefaultPort)))
+            if (IsOwn(address) || FindTopology(address) is not null)
+            {
+                continue;
+            }
+
+            // An allowed key does not excuse another key, which may name another database on the same server.
+            if (!FindValues(address, product.DefaultPort).Exists(value => value.Origin == ValueOrigin.AllowedAddress))
             {
                 return new ForeignUse($"The application reads {read.Key}, which leads to {product.ProductName} at {address}, "
                     + $"and not to a server of {fixture}. {DescribeReplacement(server, read)}");
@@ -47,7 +59,7 @@ internal sealed class ForeignServerRules(
 
         var server = connection.Driver ?? servers.Find(server => server.Product!.DefaultPort == address.Port);
         var values = FindValues(address, server?.Product!.DefaultPort);
-        if (IsAllowed(values))
+        if (values.Exists(value => value.Origin is ValueOrigin.Allowed or ValueOrigin.AllowedAddress))
         {
             return null;
         }
@@ -65,12 +77,24 @@ internal sealed class ForeignServerRules(
         }
 
         server ??= servers.Find(server => values.Exists(value => Identifies(value, server)));
-        return server is null ? null : DescribeConnection(server, address, values);
+        if (server is null)
+        {
+            return null;
+        }
+
+        return connection.IsOfTest ? JudgeTestCode(server, address) : DescribeConnection(server, address, values);
     }
 
     private static Topology? FindTopology(HostAndPort address) => address.IsLoopback ? TopologyPorts.Find(address.Port!.Value) : null;
 
-    private static bool IsAllowed(List<ConfiguredValue> values) => values.Exists(value => value.Origin == ValueOrigin.Allowed);
+    private static bool NamesServer(ConfiguredValue value, FixtureServer server) =>
+        value.Key.Split(':').Contains(server.Name, StringComparer.OrdinalIgnoreCase);
+
+    private static bool NamesProduct(ConfiguredValue value, FixtureServer server) =>
+        value.Key.Contains(server.Product!.ProductName, StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsAddressUnderProductName(ConfiguredValue value, FixtureServer server) =>
+        value.Value is { Scheme: null, Addresses: [{ Port: >= 1024 }, ..] } && NamesProduct(value, server);
 
     /// <summary>A plain <c>host:port</c> fits any product, so the key must name the product or the server.</summary>
     private static bool Identifies(ConfiguredValue value, FixtureServer server)
@@ -85,8 +109,7 @@ internal sealed class ForeignServerRules(
             return false;
         }
 
-        return value.Key.Contains(server.Product!.ProductName, StringComparison.OrdinalIgnoreCase)
-            || value.Key.Split(':').Contains(server.Name, StringComparer.OrdinalIgnoreCase);
+        return NamesProduct(value, server) || NamesServer(value, server);
     }
 
     private bool IsOwn(HostAndPort address) => topology.Instances.Any(instance => FixtureServer.IsAt(instance, address));
@@ -97,8 +120,8 @@ internal sealed class ForeignServerRules(
         return [.. listValues().Where(value => value.LeadsTo(address, MayOmitPort(value) ? defaultPort : null))];
 
         // Without a port, a value such as http://localhost does not lead to this product.
-        bool MayOmitPort(ConfiguredValue value) => value is { Origin: ValueOrigin.Allowed, Value.Scheme: null }
-            || servers.Exists(server => server.Product!.DefaultPort == defaultPort && Identifies(value, server));
+        bool MayOmitPort(ConfiguredValue value) =>
+            servers.Exists(server => server.Product!.DefaultPort == defaultPort && Identifies(value, server));
     }
 
     private ForeignUse? JudgeOtherTopology(Topology other, HostAndPort address)
@@ -112,6 +135,19 @@ internal sealed class ForeignServerRules(
         var product = FixtureServer.List(other).Find(server => server.IsAt(address))?.Product?.ProductName;
         var isProvided = servers.Exists(server => server.Product!.ProductName == product);
         return isProvided ? DescribeStaticState($"has used the {product} server") : null;
+    }
+
+    private ForeignUse? JudgeTestCode(FixtureServer server, HostAndPort address)
+    {
+        // A reset that the test asks for goes directly to an existing server.
+        if (topology.Instances.Any(instance => instance.Endpoint?.Port == address.Port))
+        {
+            return null;
+        }
+
+        return new ForeignUse($"Test code that has the application's services has connected to {server.Product!.ProductName} at {address}. "
+            + $"If one of those services did so, it does not use the server of {fixture}. "
+            + $"Otherwise, call this.AllowForeignServer(\"{address}\") in the constructor.");
     }
 
     private ForeignUse DescribeStaticState(string use) => new(
@@ -131,13 +167,19 @@ internal sealed class ForeignServerRules(
         }
 
         var sentences = new List<string> { cause };
-        if (values.Find(value => value.Origin == ValueOrigin.Application) is { } own)
+
+        // Not every builder shows its reads. An unread key without a section is usually an unrelated environment variable.
+        var owns = values.FindAll(value => value.Origin == ValueOrigin.Application);
+        var own = owns.Find(value => _readKeys.ContainsKey(value.Key))
+            ?? owns.Find(value => value.Key.Contains(':', StringComparison.Ordinal));
+        if (own is not null)
         {
             sentences.Add($"If the address comes from {own.Key}, add this to the constructor of {fixture}: {server.WriteSettings(own)}");
         }
 
         sentences.Add("The fixture cannot replace an address in code, in a variable that is read directly, or in a separate "
-            + $"ConfigurationBuilder. Let the application read ConnectionStrings:{server.Name} from builder.Configuration.");
+            + $"ConfigurationBuilder. Let the application read ConnectionStrings:{server.Name} from builder.Configuration. "
+            + "In CreateHostBuilder, call AddCommandLine(args) after the last source.");
         return new ForeignUse(string.Join(' ', [.. sentences, allowance]));
     }
 

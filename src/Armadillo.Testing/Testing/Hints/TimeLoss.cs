@@ -38,7 +38,8 @@ internal sealed record TimeLoss(string Cause, string? Remedy)
 
     public static TimeLoss OneFixture { get; } = new(
         "they use the same instance of the fixture",
-        $"With {PoolSize}, classes that each have an instance, as from IClassFixture, run in parallel.");
+        $"With {PoolSize}, classes that each have an instance, as from IClassFixture, run in parallel. "
+            + "An application with static state needs one instance for all.");
 
     /// <summary>Whether no test causes it on purpose, so that it is worth a line however few of the resets it affects.</summary>
     public bool IsAlwaysAvoidable { get; init; }

@@ -55,6 +55,7 @@ internal sealed record Sharing(SharingMode Mode, string Reason)
         SharingMode.Private => $"not shared, because {Reason}",
         SharingMode.Shared => $"one topology for equal fixtures, because {Reason}",
         SharingMode.Pooled => $"pooled, because {Reason}",
+        SharingMode.ReusedFixture => $"passed from class to class with its application, because {Reason}",
         _ => $"for one fixture at a time, because {Reason}",
     };
 
@@ -63,7 +64,7 @@ internal sealed record Sharing(SharingMode Mode, string Reason)
         if (facts is { ReusesApplication: true, BelongsToClass: false })
         {
             // ReusedApplications puts the whole fixture into the pool.
-            return new(SharingMode.Private, "the next class gets the fixture itself");
+            return new(SharingMode.ReusedFixture, "the fixture has [ReuseApplication]");
         }
 
         if (!facts.BelongsToClass)

@@ -23,4 +23,10 @@ internal enum SharingMode
     /// new application on that data, and runs <c>OnStartedAsync</c> and <c>OnceAsync</c> again. The pool limits the number of topologies.
     /// </summary>
     ApplicationHandover,
+
+    /// <summary>
+    /// No other fixture uses the servers, but the next class gets this very fixture with its running application.
+    /// <c>OnStartedAsync</c> runs once for each instance, and the pool limits the number of instances.
+    /// </summary>
+    ReusedFixture,
 }

@@ -313,8 +313,9 @@ public sealed class AssemblyRun : IAsyncDisposable
     /// <param name="fixtures">The fixtures of the class, of which some may be running.</param>
     /// <param name="isBeforeTest">Whether a test follows their start directly.</param>
     /// <param name="blocksWorker">See <see cref="RequestingClass.BlocksWorker"/>.</param>
+    /// <param name="mayAwait">See <see cref="RequestingClass.MayAwait"/>.</param>
     internal RequestingClass? DescribeClass(
-        Type testClass, IEnumerable<ITopologyFixture> fixtures, bool isBeforeTest, bool blocksWorker = false)
+        Type testClass, IEnumerable<ITopologyFixture> fixtures, bool isBeforeTest, bool blocksWorker = false, bool mayAwait = false)
     {
         if (SuiteSweep is not null)
         {
@@ -326,7 +327,9 @@ public sealed class AssemblyRun : IAsyncDisposable
             CanShare = testBed => testBed.SharesData || TestClasses.MayShare(testClass, testBed),
             TestBeds = [.. fixtures.Select(fixture => fixture.TestBed).OfType<TestBed>()],
             IsBeforeTest = isBeforeTest,
-            BlocksWorker = blocksWorker && KeepWorkersFree,
+            BlocksWorker = blocksWorker,
+            MayAwait = mayAwait,
+            MayExceedLimit = KeepWorkersFree,
         };
     }
 

@@ -68,6 +68,8 @@ internal sealed class ReusedApplications(IServiceProvider services, Pool pool)
 
         public override TestBed TestBed => _testBed!;
 
+        public override string FixtureName => _type.Name;
+
         /// <summary>A running application cannot move to fresh servers.</summary>
         public override bool IsUnusable => TestBed.State != TestBedState.Running;
 

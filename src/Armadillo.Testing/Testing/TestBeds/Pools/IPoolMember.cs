@@ -14,6 +14,9 @@ internal interface IPoolMember
     /// <summary>Whether the member has the data of one class in its only baseline, and so equals no other member.</summary>
     bool HasClassData { get; }
 
+    /// <summary>Whether later classes expect the data that tests have left, so that the idle limit does not apply.</summary>
+    bool KeepsTestData { get; }
+
     /// <summary>Whether an application in the test process may still use the servers.</summary>
     bool MayHaveHosts { get; }
 
@@ -23,7 +26,7 @@ internal interface IPoolMember
     /// <summary>How many leases have begun.</summary>
     long LeaseCount { get; }
 
-    /// <summary>The maximum number of equal members; null for no limit.</summary>
+    /// <summary>The maximum number of equal members; null for no limit, which only fixtures with an application use.</summary>
     int? PoolSize { get; }
 
     /// <summary>The memory that an equal member would need, in bytes.</summary>

@@ -8,13 +8,15 @@ internal abstract class PoolMember : IPoolMember
     /// <summary>The test bed, which has a topology once the start has succeeded.</summary>
     public abstract TestBed TestBed { get; }
 
-    public string FixtureName => TestBed.FixtureName;
+    public virtual string FixtureName => TestBed.FixtureName;
 
     public bool IsExclusive { get; init; }
 
     public virtual bool IsUnusable => TestBed.UnusableReason is not null;
 
     public virtual bool HasClassData => TestBed.HasClassData;
+
+    public bool KeepsTestData => TestBed.SharesData;
 
     public bool MayHaveHosts => TestBed.Topology.Activity.MayHaveHosts;
 

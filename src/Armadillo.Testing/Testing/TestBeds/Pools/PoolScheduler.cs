@@ -13,6 +13,12 @@ internal sealed class PoolScheduler(int? maxIdle, Func<long> getFreeMemory)
 {
     private readonly List<MemberState> _members = [];
     private readonly List<WaitingRequest> _waiting = [];
+
+    /// <summary>The names of the fixtures that have lost a member to the idle limit.</summary>
+    private readonly HashSet<string> _evicted = [];
+
+    /// <summary>The names of the fixtures whose full pool has stalled, which shows that their classes do not await.</summary>
+    private readonly HashSet<string> _stalled = [];
     private List<PoolCommand> _commands = [];
     private TimeSpan _now;
 
@@ -196,7 +202,7 @@ internal sealed class PoolScheduler(int? maxIdle, Func<long> getFreeMemory)
             _commands.AddRange(occupied.Where(state => state.IsPrepared).Select(state => new PoolCommand.NoteTurns(state.Member, limit)));
             Assign(waiting, occupied.MinBy(state => state.Classes.Count())!);
         }
-        else if (waiting.Request.Class is { BlocksWorker: true } && first.CopyObstacle is null)
+        else if (MustNotWait(waiting.Request.Class!, first))
         {
             Warn(first, "its pool grows beyond its limit, because a waiting class would block a worker that other classes need");
             Start(waiting, occupied);
@@ -204,8 +210,23 @@ internal sealed class PoolScheduler(int? maxIdle, Func<long> getFreeMemory)
         else if (waiting.HaveStalled(occupied, _now))
         {
             Warn(first, "its pool exceeds its limit, because the classes in it have run no test for 10 s");
+            _stalled.Add(first.FixtureName);
             Start(waiting, occupied);
         }
+        else if (waiting.Request.Class is { BlocksWorker: true, MayAwait: false } && first.CopyObstacle is null)
+        {
+            Warn(first, "a class blocks a worker while it waits for the full pool. If the run hangs, set Tests:KeepWorkersFree");
+        }
+    }
+
+    private bool MustNotWait(RequestingClass testClass, IPoolMember member)
+    {
+        if (testClass is not { BlocksWorker: true, MayExceedLimit: true } || member.CopyObstacle is not null)
+        {
+            return false;
+        }
+
+        return !testClass.MayAwait || _stalled.Contains(member.FixtureName);
     }
 
     /// <summary>Returns why no copy of a member can start at this moment; null when one can.</summary>
@@ -230,7 +251,7 @@ internal sealed class PoolScheduler(int? maxIdle, Func<long> getFreeMemory)
     /// Returns the idle members to stop before a start: those that cannot be handed on, and the least recently used beyond the limit. Only
     /// a start adds a topology, so stopping them earlier would lower no peak, and could cost a restart.
     /// </summary>
-    private List<MemberState> FindSurplus(PoolRequest request)
+    private List<MemberState> ChooseSurplus(PoolRequest request)
     {
         if (maxIdle is not { } limit)
         {
@@ -240,13 +261,22 @@ internal sealed class PoolScheduler(int? maxIdle, Func<long> getFreeMemory)
         // An idle member that counts for the request has just been passed over, because an application may still use its servers.
         var idle = _members.FindAll(state => state.IsIdle && !state.Member.IsLeased);
         var useless = idle.FindAll(state => state.Member.IsUnusable || state.Member.HasClassData || state.CountsFor(request));
-        return [.. useless, .. idle.Except(useless).OrderBy(state => state.LastRelease).SkipLast(limit)];
+        var evicted = idle.Except(useless).Where(state => !state.Member.KeepsTestData)
+            .OrderBy(state => state.LastRelease).SkipLast(limit).ToList();
+        _evicted.UnionWith(evicted.Select(state => state.Member.FixtureName));
+        return [.. useless, .. evicted];
     }
 
     private void Start(WaitingRequest waiting, List<MemberState> occupied)
     {
         var request = waiting.Request;
-        var surplus = FindSurplus(request);
+        if (occupied.Count == 0 && _evicted.Remove(request.NewMember.FixtureName))
+        {
+            Warn(request.NewMember, $"its servers start again, because only {maxIdle} unused topologies keep running. "
+                + "Tests:MaxIdleTopologies and Tests:PoolSize set that limit");
+        }
+
+        var surplus = ChooseSurplus(request);
         surplus.ForEach(state => state.Phase = MemberPhase.Stopping);
         occupied.ForEach(state => state.WaitedTime = TimeSpan.Zero);
         var started = new MemberState(request.NewMember, _now)

@@ -55,7 +55,10 @@ internal sealed class WaitingRequest(PoolRequest request)
     /// <summary>Returns whether the classes of a full pool have stopped running tests.</summary>
     public bool HaveStalled(List<MemberState> occupied, TimeSpan now)
     {
-        var isBusy = occupied.Exists(state => !state.IsPrepared || state.Phase == MemberPhase.Stopping || state.Member.IsLeased);
+        // A test that has a lease may be waiting for the very worker that this request blocks.
+        var trustsLeases = request.Class is not { BlocksWorker: true, MayExceedLimit: true };
+        var isBusy = occupied.Exists(state => !state.IsPrepared || state.Phase == MemberPhase.Stopping)
+            || (trustsLeases && occupied.Exists(state => state.Member.IsLeased));
         var leaseCount = occupied.Where(state => state.IsPrepared).Sum(state => state.Member.LeaseCount);
         if (isBusy || leaseCount != _leaseCount)
         {

@@ -167,6 +167,7 @@ internal sealed class PoolSimulation
                 Assign(request, member);
                 break;
             case PoolCommand.Retry(var request):
+                Assert.False(request.NewMember.StartsFixture, "The error of a fixture was hidden.");
                 Assert.True(_pending.Remove(request));
                 Later(((Member)request.NewMember).Retry);
                 break;
@@ -257,6 +258,8 @@ internal sealed class PoolSimulation
         public bool IsUnusable { get; set; }
 
         public bool HasClassData => false;
+
+        public bool StartsFixture { get; } = kind == 3;
 
         public bool KeepsTestData { get; init; }
 

@@ -70,6 +70,8 @@ internal sealed class ReusedApplications(IServiceProvider services, Pool pool)
 
         public override string FixtureName => _type.Name;
 
+        public override bool StartsFixture => true;
+
         /// <summary>A running application cannot move to fresh servers.</summary>
         public override bool IsUnusable => TestBed.State != TestBedState.Running;
 

@@ -8,6 +8,9 @@ internal interface IPoolMember
     /// <summary>Whether the member serves one request at a time, because an application uses the servers between the tests too.</summary>
     bool IsExclusive { get; }
 
+    /// <summary>Whether the start of the member also runs the application and <c>OnStartedAsync</c>.</summary>
+    bool StartsFixture { get; }
+
     /// <summary>Whether no further class may get the member. This fact and the following properties need a started member.</summary>
     bool IsUnusable { get; }
 

@@ -12,6 +12,8 @@ internal abstract class PoolMember : IPoolMember
 
     public bool IsExclusive { get; init; }
 
+    public virtual bool StartsFixture => false;
+
     public virtual bool IsUnusable => TestBed.UnusableReason is not null;
 
     public virtual bool HasClassData => TestBed.HasClassData;

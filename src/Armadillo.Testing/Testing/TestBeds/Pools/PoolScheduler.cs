@@ -14,8 +14,8 @@ internal sealed class PoolScheduler(int? maxIdle, Func<long> getFreeMemory)
     private readonly List<MemberState> _members = [];
     private readonly List<WaitingRequest> _waiting = [];
 
-    /// <summary>The names of the fixtures that have lost a member to the idle limit.</summary>
-    private readonly HashSet<string> _evicted = [];
+    /// <summary>The members that the idle limit has stopped, until an equal member starts.</summary>
+    private readonly List<IPoolMember> _evicted = [];
 
     /// <summary>The names of the fixtures whose full pool has stalled, which shows that their classes do not await.</summary>
     private readonly HashSet<string> _stalled = [];
@@ -106,7 +106,9 @@ internal sealed class PoolScheduler(int? maxIdle, Func<long> getFreeMemory)
 
     private void FailStart(MemberState failed, Exception error)
     {
-        var running = _members.FindAll(state => failed.Originals.Contains(state.Member)
+        // Taking turns instead would hide an error in the code of the fixture.
+        var originals = failed.Member.StartsFixture ? [] : failed.Originals;
+        var running = _members.FindAll(state => originals.Contains(state.Member)
             && state is { IsPrepared: true, Phase: MemberPhase.Running, Member: { IsExclusive: false, IsUnusable: false } });
         running.ForEach(state => state.CopyFailure ??= $"another topology failed to start: {error.GetFirstLine()}");
         foreach (var request in failed.Requests)
@@ -263,14 +265,14 @@ internal sealed class PoolScheduler(int? maxIdle, Func<long> getFreeMemory)
         var useless = idle.FindAll(state => state.Member.IsUnusable || state.Member.HasClassData || state.CountsFor(request));
         var evicted = idle.Except(useless).Where(state => !state.Member.KeepsTestData)
             .OrderBy(state => state.LastRelease).SkipLast(limit).ToList();
-        _evicted.UnionWith(evicted.Select(state => state.Member.FixtureName));
+        _evicted.AddRange(evicted.Select(state => state.Member));
         return [.. useless, .. evicted];
     }
 
     private void Start(WaitingRequest waiting, List<MemberState> occupied)
     {
         var request = waiting.Request;
-        if (occupied.Count == 0 && _evicted.Remove(request.NewMember.FixtureName))
+        if (_evicted.RemoveAll(request.NewMember.IsEqualTo) > 0 && occupied.Count == 0)
         {
             Warn(request.NewMember, $"its servers start again, because only {maxIdle} unused topologies keep running. "
                 + "Tests:MaxIdleTopologies and Tests:PoolSize set that limit");

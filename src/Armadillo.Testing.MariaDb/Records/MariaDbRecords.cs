@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Records;
 using MySqlConnector;
 
@@ -106,7 +107,7 @@ internal sealed class MariaDbRecords(ServerContext server, string? isolated = nu
             SELECT routine_name, coalesce(routine_definition, '') FROM information_schema.routines WHERE {IsOwn(session, "routine_schema")}
             """,
             cancellationToken).ConfigureAwait(false);
-        routines.ForEach(routine => graph.AddRoutine(routine[0], routine[1] is "" ? null : routine[1], hasBackslashEscapes: true));
+        routines.ForEach(routine => graph.AddRoutine(routine[0], routine[1] is "" ? null : routine[1], SqlDialect.Backticks));
     }
 
     /// <summary>The counter stays where it is if the table has large keys already, or if an open transaction uses it.</summary>

@@ -31,7 +31,7 @@ internal static class SqlText
         var position = 0;
         while (position < script.Length)
         {
-            var token = SqlLexer.Read(script, position, SqlDialect.Backticks);
+            var token = SqlLexer.Read(script, position, SqlQuoting.Backticks);
             if (token.IsUnclosed)
             {
                 // It may be part of a command of the client, so what follows is still code.

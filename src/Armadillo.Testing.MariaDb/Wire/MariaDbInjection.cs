@@ -1,4 +1,5 @@
 using System.Buffers;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.MariaDb.Wire;
@@ -93,7 +94,7 @@ internal sealed class MariaDbInjection : PacketInjection
             throw new NotSupportedException("it has query attributes that are no strings");
         }
 
-        var replaced = SqlRewriting.ReplaceStatement(sql, hasBackslashEscapes: true, index, Signal);
+        var replaced = SqlRewriting.ReplaceStatement(sql, SqlDialect.Backticks, index, Signal);
         return PacketScanner.Compose(sequenceNumber: 0, [Query, .. body[..^sql.Length], .. replaced]);
     }
 }

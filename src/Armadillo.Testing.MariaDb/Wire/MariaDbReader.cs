@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.MariaDb.Wire;
@@ -32,7 +33,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
 
     private readonly PacketScanner _requests = new();
     private readonly PacketScanner _responses = new();
-    private readonly SqlConversation _sql = new(hasBackslashEscapes: true) { ReportsStatements = true };
+    private readonly SqlConversation _sql = new(SqlDialect.Backticks) { ReportsStatements = true };
     private readonly StatementTexts<uint> _statements = new();
     private readonly Dictionary<uint, BoundValues> _parameters = [];
     private uint? _capabilities;

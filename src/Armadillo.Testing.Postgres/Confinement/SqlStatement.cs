@@ -22,7 +22,7 @@ internal sealed record SqlStatement(string Text, string Code, IReadOnlyList<stri
         var (start, position) = (0, 0);
         while (position < sql.Length)
         {
-            var (kind, end, _) = SqlLexer.Read(sql, position, SqlDialect.DollarQuotes);
+            var (kind, end, _) = SqlLexer.Read(sql, position, SqlQuoting.DollarQuotes);
             if (kind == SqlTokenKind.Comment)
             {
                 code.Append(' ');

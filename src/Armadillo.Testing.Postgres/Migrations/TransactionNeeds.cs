@@ -90,7 +90,7 @@ internal static partial class TransactionNeeds
         var position = 0;
         while (position < sql.Length)
         {
-            var (kind, end, _) = SqlLexer.Read(sql, position, SqlDialect.DollarQuotes);
+            var (kind, end, _) = SqlLexer.Read(sql, position, SqlQuoting.DollarQuotes);
             if (sql[position] == '\\')
             {
                 end = FindEnd(sql, position, "\n");

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Records;
 using Npgsql;
 
@@ -38,11 +39,11 @@ internal static class PostgresCode
         var source = row.GetValue(2) as string;
         if (row.GetValue(0) is string verb)
         {
-            graph.AddTrigger(row.GetString(1), verb, source, hasBackslashEscapes: false);
+            graph.AddTrigger(row.GetString(1), verb, source, SqlDialect.DollarQuotes);
         }
         else
         {
-            graph.AddRoutine(row.GetString(1), source, hasBackslashEscapes: false);
+            graph.AddRoutine(row.GetString(1), source, SqlDialect.DollarQuotes);
         }
     }
 }

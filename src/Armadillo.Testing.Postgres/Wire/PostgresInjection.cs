@@ -1,5 +1,6 @@
 using System.Buffers;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Protocols.Injection;
 using static Armadillo.Testing.Postgres.Wire.WireMessages;
 
@@ -41,7 +42,7 @@ internal sealed class PostgresInjection : MessageInjection
             var index = site.Request.NewStatements.Take(site.Indexes[0]).Count(earlier => earlier.TextIndex == statement.TextIndex);
             var failure = tableLookup is null ? $"CLOSE {Marker}" : WriteFailure(tableLookup);
             var failing = isCommit ? $"ROLLBACK;{failure}" : failure;
-            var sql = SqlRewriting.ReplaceStatement(message[HeaderLength..^1], hasBackslashEscapes: false, index, failing);
+            var sql = SqlRewriting.ReplaceStatement(message[HeaderLength..^1], SqlDialect.DollarQuotes, index, failing);
             replacement = Compose('Q', [.. sql, 0]);
             hiddenCount = isCommit ? 1 : 0;
         }

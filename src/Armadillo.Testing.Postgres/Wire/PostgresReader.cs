@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Protocols.Injection;
 using static Armadillo.Testing.Postgres.Wire.WireMessages;
 
@@ -22,7 +23,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
 
     private readonly ByteScanner _requests = new();
     private readonly ByteScanner _responses = new();
-    private readonly SqlConversation _sql = new(hasBackslashEscapes: false) { ReportsStatements = true };
+    private readonly SqlConversation _sql = new(SqlDialect.DollarQuotes) { ReportsStatements = true };
     private readonly StatementTexts<string> _statements = new();
     private readonly StatementTexts<string> _portals = new();
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Protocols.Injection;
 using static Armadillo.Testing.Postgres.Wire.WireMessages;
 
@@ -118,7 +119,7 @@ internal sealed partial class ReadOnlyTrial : MessageInjection
         {
             if (bracket != _none)
             {
-                sql = SqlRewriting.SurroundStatement(sql, hasBackslashEscapes: false, confirmations.Count, bracket.Before, bracket.After);
+                sql = SqlRewriting.SurroundStatement(sql, SqlDialect.DollarQuotes, confirmations.Count, bracket.Before, bracket.After);
             }
 
             Array.ForEach(bracket.Before, _ => confirmations.Enqueue(null));

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Sweeps.Tests.Readers;
 
@@ -13,7 +14,7 @@ public sealed class RequestModelTests
     [InlineData("DO $$ BEGIN PERFORM 'secret'; END $$", "DO ?")]
     [InlineData("SELECT 1 IN (", "SELECT ? IN (")]
     public void The_shape_of_a_statement_has_no_values(string sql, string shape) =>
-        Assert.Equal(shape, SqlShape.Write(sql, hasBackslashEscapes: false, database: null).Text);
+        Assert.Equal(shape, SqlShape.Write(sql, SqlDialect.DollarQuotes, database: null).Text);
 
     [Theory]
     [InlineData("error 40001", "40001", null, null)]

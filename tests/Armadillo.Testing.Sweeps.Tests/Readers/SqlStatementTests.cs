@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Tests.Protocols;
 
 namespace Armadillo.Testing.Sweeps.Tests.Readers;
@@ -119,7 +120,8 @@ public sealed class SqlStatementTests
             + "INSERT INTO s.c (a, \"b\") VALUES (1, '') /* c */; DELETE FROM ONLY t, . WHERE = AND a.b. = $0 <> ? FROM \"\"";
         var pieces = Enumerable.Range(0, Sql.Length).SelectMany(cut => new[] { Sql[..cut], Sql[cut..] });
 
-        var statements = pieces.SelectMany(piece => SqlStatements.Read(piece, isTruncated: false, hasBackslashEscapes, parameters: []));
+        var dialect = SqlDialect.FromEscapes(hasBackslashEscapes);
+        var statements = pieces.SelectMany(piece => SqlStatements.Read(piece, isTruncated: false, dialect, parameters: []));
 
         Assert.All(statements, statement => Assert.NotNull(statement.Source));
     }

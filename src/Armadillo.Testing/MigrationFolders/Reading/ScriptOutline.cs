@@ -88,7 +88,7 @@ internal sealed partial class ScriptOutline
         var position = 0;
         while (position < sql.Length)
         {
-            var token = SqlLexer.Read(sql, position, SqlDialect.DollarQuotes);
+            var token = SqlLexer.Read(sql, position, SqlQuoting.DollarQuotes);
             var text = sql.AsSpan(position..token.End);
             if (token.Kind == SqlTokenKind.QuotedName)
             {

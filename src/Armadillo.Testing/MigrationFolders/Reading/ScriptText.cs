@@ -42,7 +42,7 @@ internal static partial class ScriptText
     {
         while (position < text.Length)
         {
-            var token = SqlLexer.Read(text, position, SqlDialect.DollarQuotes);
+            var token = SqlLexer.Read(text, position, SqlQuoting.DollarQuotes);
             if (token.Kind != SqlTokenKind.Comment && text[position] > ' ')
             {
                 break;
@@ -60,7 +60,7 @@ internal static partial class ScriptText
         var position = 0;
         while (position < text.Length)
         {
-            var token = SqlLexer.Read(text, position, SqlDialect.DollarQuotes);
+            var token = SqlLexer.Read(text, position, SqlQuoting.DollarQuotes);
             if (token.Kind == kind)
             {
                 yield return position..token.End;

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Records;
 
@@ -9,11 +10,11 @@ internal sealed class StoredCode
 
     /// <param name="entry">What runs the code.</param>
     /// <param name="source">Null when it is not SQL.</param>
-    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings.</param>
-    public void Add(SqlEntry entry, string? source, bool hasBackslashEscapes)
+    /// <param name="dialect">The dialect of the server.</param>
+    public void Add(SqlEntry entry, string? source, SqlDialect dialect)
     {
         _bodies.TryAdd(entry, []);
-        _bodies[entry].Add(new Lazy<Body>(() => Read(source, hasBackslashEscapes)));
+        _bodies[entry].Add(new Lazy<Body>(() => Read(source, dialect)));
     }
 
     /// <summary>Returns the effects without rows of all code that an entry leads to.</summary>
@@ -37,14 +38,14 @@ internal sealed class StoredCode
         return effects;
     }
 
-    private static Body Read(string? source, bool hasBackslashEscapes)
+    private static Body Read(string? source, SqlDialect dialect)
     {
         if (source is null)
         {
             return new Body(["unreadable code"], []);
         }
 
-        var reader = new SqlEffectReader(hasBackslashEscapes);
+        var reader = new SqlEffectReader(dialect);
         var effects = reader.ReadRoutine(source);
         return new Body(reader.ListLasting(effects), effects.Entries);
     }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Records;
 
@@ -35,24 +36,34 @@ public sealed class TableGraph
     /// <summary>Adds a function or a procedure, so that a sweep can name its effects without rows.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="source">Its body; <see langword="null"/> when that is not SQL or cannot be read.</param>
-    /// <param name="hasBackslashEscapes">The dialect, as for <see cref="SqlConversation"/>.</param>
-    public void AddRoutine(string name, string? source, bool hasBackslashEscapes)
+    /// <param name="dialect">The dialect of the server.</param>
+    public void AddRoutine(string name, string? source, SqlDialect dialect)
     {
         ArgumentNullException.ThrowIfNull(name);
-        _code.Add(new SqlEntry(SqlEntry.Call, name.ToLowerInvariant()), source, hasBackslashEscapes);
+        _code.Add(new SqlEntry(SqlEntry.Call, name.ToLowerInvariant()), source, dialect);
     }
 
     /// <summary>Adds code that a write to a table runs, so that a sweep can name its effects without rows.</summary>
     /// <param name="table">The table.</param>
     /// <param name="verb"><c>INSERT</c>, <c>UPDATE</c>, <c>DELETE</c> or <c>TRUNCATE</c>.</param>
     /// <param name="source">The statements; <see langword="null"/> when they are not SQL or cannot be read.</param>
-    /// <param name="hasBackslashEscapes">The dialect, as for <see cref="SqlConversation"/>.</param>
-    public void AddTrigger(string table, string verb, string? source, bool hasBackslashEscapes)
+    /// <param name="dialect">The dialect of the server.</param>
+    public void AddTrigger(string table, string verb, string? source, SqlDialect dialect)
     {
         ArgumentNullException.ThrowIfNull(table);
         ArgumentNullException.ThrowIfNull(verb);
-        _code.Add(new SqlEntry(verb.ToUpperInvariant(), table.ToLowerInvariant()), source, hasBackslashEscapes);
+        _code.Add(new SqlEntry(verb.ToUpperInvariant(), table.ToLowerInvariant()), source, dialect);
     }
+
+    /// <summary>Calls the overload with <see cref="SqlDialect.Backticks"/> or <see cref="SqlDialect.DollarQuotes"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public void AddRoutine(string name, string? source, bool hasBackslashEscapes) =>
+        AddRoutine(name, source, SqlDialect.FromEscapes(hasBackslashEscapes));
+
+    /// <summary>Calls the overload with <see cref="SqlDialect.Backticks"/> or <see cref="SqlDialect.DollarQuotes"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public void AddTrigger(string table, string verb, string? source, bool hasBackslashEscapes) =>
+        AddTrigger(table, verb, source, SqlDialect.FromEscapes(hasBackslashEscapes));
 
     /// <summary>Names the effects without rows that a call or a write may have, such as <c>NOTIFY jobs from enqueue()</c>.</summary>
     internal IEnumerable<string> ListEffects(SqlEntry entry)

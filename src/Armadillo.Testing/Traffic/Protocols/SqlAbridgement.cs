@@ -9,7 +9,7 @@ internal static class SqlAbridgement
     private const int MaxLength = 2 * ByteScanner.Capacity;
 
     /// <returns>A text with the same beginning and the same statements, and whether its end is missing.</returns>
-    public static (string Sql, bool IsTruncated) Abridge(string sql, SqlDialect dialect)
+    public static (string Sql, bool IsTruncated) Abridge(string sql, SqlQuoting quoting)
     {
         if (sql.Length <= ByteScanner.Capacity)
         {
@@ -20,7 +20,7 @@ internal static class SqlAbridgement
         var position = 0;
         while (position < sql.Length && text.Length < MaxLength)
         {
-            var (kind, end, isUnclosed) = SqlLexer.Read(sql, position, dialect);
+            var (kind, end, isUnclosed) = SqlLexer.Read(sql, position, quoting);
             var token = sql.AsSpan(position..end);
             var room = Math.Max(MaxStringLength, ByteScanner.Capacity - position);
             if (kind == SqlTokenKind.String && !isUnclosed && token.Length > room && token[0] is '\'' or '"')

@@ -1,6 +1,8 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Protocols;
 
@@ -8,10 +10,8 @@ namespace Armadillo.Testing.Protocols;
 /// Follows the statements and transactions of one SQL connection, and tells which request makes a change last. The reader of an SQL
 /// protocol passes in what it finds in the messages, and gets the requests and responses.
 /// </summary>
-/// <param name="hasBackslashEscapes">
-/// Whether strings have backslash escapes and <c>#</c> begins a comment. Otherwise the dialect has dollar quotes and nested comments.
-/// </param>
-public sealed class SqlConversation(bool hasBackslashEscapes)
+/// <param name="dialect">The dialect of the server.</param>
+public sealed class SqlConversation(SqlDialect dialect)
 {
     private const int MaxTextLength = 2000;
     private const int MaxNames = 6;
@@ -20,7 +20,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <summary>The statements of a request beyond so many characters are unknown, because a client may send any number.</summary>
     private const int MaxSentLength = 1024 * 1024;
 
-    private readonly SqlEffectReader _effectReader = new(hasBackslashEscapes);
+    private readonly SqlEffectReader _effectReader = new(dialect);
     private readonly RecentValues<string> _recentTexts = new();
 
     // The request that is being read.
@@ -34,7 +34,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private SqlBatch _batch = new();
 
     // The transaction as the requests show it. They may be ahead of the responses.
-    private readonly SqlHistory _history = new(hasBackslashEscapes);
+    private readonly SqlHistory _history = new(dialect);
     private readonly List<string> _writes = [];
     private bool _isOpen;
     private bool _hasLocks;
@@ -55,6 +55,13 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private int _rollbackCount;
     private int _skippedCount;
     private bool _hasWarning;
+
+    /// <summary>Calls the overload with <see cref="SqlDialect.Backticks"/> or <see cref="SqlDialect.DollarQuotes"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public SqlConversation(bool hasBackslashEscapes)
+        : this(SqlDialect.FromEscapes(hasBackslashEscapes))
+    {
+    }
 
     /// <summary>Whether a statement outside of <c>BEGIN</c> and <c>COMMIT</c> commits by itself. Default: yes.</summary>
     public bool IsAutocommit { get; set; } = true;
@@ -82,25 +89,25 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <inheritdoc cref="AddStatements" path="/param"/>
     public void AddLongStatements(string? sql, bool isTruncated)
     {
-        var abridged = SqlAbridgement.Abridge(sql ?? "", hasBackslashEscapes ? SqlDialect.Backticks : SqlDialect.DollarQuotes);
+        var abridged = SqlAbridgement.Abridge(sql ?? "", dialect.Quoting);
         AddStatements(sql is null ? null : abridged.Sql, isTruncated || abridged.IsTruncated);
     }
 
     /// <summary>Adds statements whose parameters are sent separately to the request that is being read.</summary>
     /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
     /// <param name="isTruncated">Whether the end of the text is missing.</param>
-    /// <param name="parameters">The values for <c>$1</c> and so on, or for each <c>?</c> in the dialect with backslashes.</param>
+    /// <param name="parameters">The values for <c>$1</c> and so on, or for each <c>?</c> in a dialect without numbers.</param>
     public void AddPreparedStatements(string? sql, bool isTruncated, IReadOnlyList<StatementValue> parameters)
     {
         ArgumentNullException.ThrowIfNull(parameters);
 
         // Reports keep each question mark. A value in its place may be a secret that no name gives away.
-        List<Range>? positions = NeedsDetails && parameters.Count > 0 && !hasBackslashEscapes ? [] : null;
+        List<Range>? positions = NeedsDetails && parameters.Count > 0 && !dialect.HasUnnumberedParameters ? [] : null;
         Follow(sql, isTruncated, positions);
         _history.Add(sql, isTruncated, parameters);
         if (NeedsDetails)
         {
-            var shownText = positions is null ? sql : new SqlParameters(parameters, hasBackslashEscapes).Insert(sql ?? "?", positions);
+            var shownText = positions is null ? sql : new SqlParameters(parameters, areUnnumbered: false).Insert(sql ?? "?", positions);
             AddDetails(new SentText(Share(sql), isTruncated, parameters.ToArray()), JoinLines(shownText ?? "?"));
         }
     }
@@ -255,13 +262,12 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
         // A server may also commit by itself, for example before DDL.
         var hasEnded = batch.EndCount > 0 || !isInTransaction;
+        var canLocateError = ReportsStatements && !(dialect.ProceduresHaveSeveralResults && batch.HasUnknown);
         var response = new ProtocolResponse(Describe(batch))
         {
             ErrorCode = _error,
             RowCount = CountRows(batch),
-
-            // In the dialect with backslashes, a procedure has any number of results, so their number does not locate an error.
-            StatementOutcomes = _outcomes.Take(_error, canLocateError: ReportsStatements && !(hasBackslashEscapes && batch.HasUnknown)),
+            StatementOutcomes = _outcomes.Take(_error, canLocateError),
             HasEffect = (_hasUncommittedChange || hasChanged) && (hasEnded || batch.MayCommitInside) && !IsDiscarded(batch),
             IsInTransaction = isInTransaction,
         };
@@ -332,7 +338,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <summary>Updates the request and the transaction with the statements of a text.</summary>
     private void Follow(string? sql, bool isTruncated, List<Range>? positions)
     {
-        foreach (var withStrings in SqlTokens.Split(sql ?? "", hasBackslashEscapes, keepsStrings: ReadsFootprints, positions))
+        foreach (var withStrings in SqlTokens.Split(sql ?? "", dialect, keepsStrings: ReadsFootprints, positions))
         {
             var tokens = ReadsFootprints ? withStrings.ConvertAll(SqlTokens.HideString) : withStrings;
             var statement = SqlSummary.Of(tokens);
@@ -377,7 +383,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <summary>The result keeps the texts and not their tokens, which take ten times the memory.</summary>
     private Func<IReadOnlyList<RequestStatement>> ReadLater(SentText[] texts)
     {
-        var hasEscapes = hasBackslashEscapes;
+        var textDialect = dialect;
         if (!NeedsDetails)
         {
             return static () => [new RequestStatement(StatementOperation.Unknown) { IsSql = true }];
@@ -385,13 +391,13 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
         return () =>
         [
-            .. texts.SelectMany((text, index) => SqlStatements.Read(text.Sql, text.IsTruncated, hasEscapes, text.Parameters)
+            .. texts.SelectMany((text, index) => SqlStatements.Read(text.Sql, text.IsTruncated, textDialect, text.Parameters)
                 .Select(statement => statement with { TextIndex = index })),
         ];
     }
 
     /// <summary>Returns whether the server counts the rows that a statement has changed as returned ones.</summary>
-    private bool ReturnsChangedRows(List<string> tokens) => SqlSummary.HasWord(tokens, hasBackslashEscapes ? "RETURNING" : "COPY");
+    private bool ReturnsChangedRows(List<string> tokens) => SqlSummary.HasWord(tokens, dialect.ChangedRowsKeyword);
 
     /// <summary>Returns whether it is certain that nothing of the request and its transaction has lasted.</summary>
     private bool IsDiscarded(SqlBatch batch)
@@ -448,14 +454,14 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         }
     }
 
-    /// <summary>Follows the statements that commit without saying so. Most belong to the dialect with backslashes.</summary>
+    /// <summary>Follows the statements that commit without saying so.</summary>
     private void AddImplicitCommit(SqlSummary statement, List<string> tokens)
     {
         var verb = statement.Name.Split(' ')[0];
         var isInTransaction = _isOpen || !IsAutocommit;
         if (verb is "CALL" or "DO" or "EXECUTE")
         {
-            _batch.MayCommitInside |= hasBackslashEscapes ? isInTransaction : !isInTransaction && verb != "EXECUTE";
+            _batch.MayCommitInside |= dialect.ProceduresCommitOpenTransaction ? isInTransaction : !isInTransaction && verb != "EXECUTE";
         }
 
         var commits = verb switch
@@ -466,7 +472,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             "SET" => SqlSummary.HasWord(tokens, "AUTOCOMMIT"),
             _ => false,
         };
-        if (!hasBackslashEscapes || !commits || !isInTransaction)
+        if (!dialect.CommitsImplicitly || !commits || !isInTransaction)
         {
             return;
         }
@@ -487,9 +493,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     {
         AddName(_names, statement.Name);
         _batch.GoesOnAfterCommit |= _batch.CommitName is not null || _batch.EndCount > 0;
-
-        // In the dialect with backslashes, the statements of one request are not one transaction: each commits by itself.
-        _batch.MayCommitInside |= hasBackslashEscapes && IsAutocommit && !_isOpen && _writes.Count > 0;
+        _batch.MayCommitInside |= !dialect.HasAtomicBatches && IsAutocommit && !_isOpen && _writes.Count > 0;
         _batch.RollbackCount += statement.Name.StartsWith("ROLLBACK", StringComparison.Ordinal) ? 1 : 0;
         switch (statement.Operation)
         {
@@ -500,7 +504,8 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             case StatementOperation.Commit or StatementOperation.Rollback:
                 _batch.Raise(_hasLocks ? RequestKind.Write : RequestKind.Read);
                 _batch.RollsBack |= statement.Operation == StatementOperation.Rollback;
-                _batch.MayKeepPart |= hasBackslashEscapes && statement.Operation == StatementOperation.Rollback && _writes.Count > 0;
+                _batch.MayKeepPart |= dialect.HasNonTransactionalTables
+                    && statement.Operation == StatementOperation.Rollback && _writes.Count > 0;
 
                 // An error carries no status in that dialect, so the transaction may have ended earlier than it seems.
                 _batch.MayCommitInside |= _batch.MayKeepPart && (_batch.HasChange || _batch.HasUnknown);

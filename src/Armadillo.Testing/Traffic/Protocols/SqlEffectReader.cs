@@ -1,8 +1,10 @@
+using Armadillo.Testing.Protocols.Dialects;
+
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>Finds the effects without rows in the statements of one connection, or in the source of one routine.</summary>
-/// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings.</param>
-internal sealed class SqlEffectReader(bool hasBackslashEscapes)
+/// <param name="dialect">The dialect of the server.</param>
+internal sealed class SqlEffectReader(SqlDialect dialect)
 {
     private const string DynamicSql = "dynamic SQL";
 
@@ -118,7 +120,7 @@ internal sealed class SqlEffectReader(bool hasBackslashEscapes)
     private SqlEffects Read(string sql, bool isRoutine, int depth)
     {
         var effects = new SqlEffects();
-        foreach (var tokens in SqlTokens.Split(sql, hasBackslashEscapes, keepsStrings: true))
+        foreach (var tokens in SqlTokens.Split(sql, dialect, keepsStrings: true))
         {
             ReadStatement(tokens, isRoutine, depth, effects);
         }
@@ -163,7 +165,7 @@ internal sealed class SqlEffectReader(bool hasBackslashEscapes)
             case ["EXECUTE", ..]:
                 effects.Add(DynamicSql);
                 break;
-            case ["DO", ..] when !hasBackslashEscapes:
+            case ["DO", ..] when dialect.DoRunsCodeBlock:
                 var body = words.FirstOrDefault(word => SqlTokens.GetText(word) is not null);
                 effects.Add(ReadString(body ?? SqlTokens.Value, isRoutine: true, depth));
                 break;
@@ -189,7 +191,7 @@ internal sealed class SqlEffectReader(bool hasBackslashEscapes)
         ReadEntries(tokens, all, start, effects);
     }
 
-    /// <summary>In a routine, and in the dialect with backslashes, <c>INTO</c> sets variables.</summary>
+    /// <summary>In a routine, <c>INTO</c> sets variables.</summary>
     private void ReadQuery(string[] words, bool isRoutine, SqlEffects effects)
     {
         for (var index = 1; index + 1 < words.Length; index++)
@@ -199,11 +201,11 @@ internal sealed class SqlEffectReader(bool hasBackslashEscapes)
                 continue;
             }
 
-            if (hasBackslashEscapes && words[index + 1] is "OUTFILE" or "DUMPFILE")
+            if (!dialect.SelectIntoCreatesTable && words[index + 1] is "OUTFILE" or "DUMPFILE")
             {
                 effects.Add($"SELECT INTO {words[index + 1]}");
             }
-            else if (!hasBackslashEscapes && !isRoutine)
+            else if (dialect.SelectIntoCreatesTable && !isRoutine)
             {
                 _definitions.ReadInto(words[(index + 1)..], effects);
             }

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>Keeps the texts of a connection's open transaction, so that a failure point can select its commit by them.</summary>
-internal sealed class SqlHistory(bool hasBackslashEscapes)
+internal sealed class SqlHistory(SqlDialect dialect)
 {
     /// <summary>Beyond so many characters, a text is kept only if it has a new verb or table.</summary>
     private const int MaxLength = 1024 * 1024;
@@ -42,7 +43,7 @@ internal sealed class SqlHistory(bool hasBackslashEscapes)
     {
         var entries = _beforeRequest;
         return () => entries.SelectMany(
-            entry => Enumerable.Reverse(SqlStatements.Read(entry.Sql, entry.IsTruncated, hasBackslashEscapes, entry.Parameters)));
+            entry => Enumerable.Reverse(SqlStatements.Read(entry.Sql, entry.IsTruncated, dialect, entry.Parameters)));
     }
 
     public void EndRequest() => _beforeRequest = _entries;

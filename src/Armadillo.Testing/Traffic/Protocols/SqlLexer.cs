@@ -7,9 +7,9 @@ namespace Armadillo.Testing.Protocols;
 internal static class SqlLexer
 {
     /// <summary>Returns the token that begins at a position.</summary>
-    public static SqlToken Read(string sql, int start, SqlDialect dialect)
+    public static SqlToken Read(string sql, int start, SqlQuoting quoting)
     {
-        var special = dialect == SqlDialect.Backticks ? ReadWithBackticks(sql, start) : ReadWithDollarQuotes(sql, start);
+        var special = quoting == SqlQuoting.Backticks ? ReadWithBackticks(sql, start) : ReadWithDollarQuotes(sql, start);
         if (special is { } token)
         {
             return token;
@@ -136,7 +136,8 @@ internal enum SqlTokenKind
     VersionMark,
 }
 
-internal enum SqlDialect
+/// <summary>How strings, names and comments are written.</summary>
+internal enum SqlQuoting
 {
     /// <summary>That of PostgreSQL.</summary>
     DollarQuotes,

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Protocols.Dialects;
+
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>Splits SQL into words and symbols. Comments are dropped, and each string, number and parameter becomes <c>?</c>.</summary>
@@ -7,17 +9,17 @@ internal static class SqlTokens
 
     /// <summary>Returns the tokens of each statement that has any. A quoted name keeps a leading double quote.</summary>
     /// <param name="sql">The text.</param>
-    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings and <c>#</c> comments.</param>
+    /// <param name="dialect">The dialect of the server.</param>
     /// <param name="keepsStrings">Whether a string becomes a token for <see cref="GetText"/> instead.</param>
     /// <param name="positions">Gets the position of each token in the text.</param>
-    public static List<List<string>> Split(string sql, bool hasBackslashEscapes, bool keepsStrings = false, List<Range>? positions = null)
+    public static List<List<string>> Split(string sql, SqlDialect dialect, bool keepsStrings = false, List<Range>? positions = null)
     {
         List<List<string>> statements = [[]];
         var position = 0;
         while (position < sql.Length)
         {
             var start = position;
-            var token = Read(sql, ref position, hasBackslashEscapes, keepsStrings);
+            var token = Read(sql, ref position, dialect, keepsStrings);
             if (token == ";")
             {
                 statements.Add([]);
@@ -48,11 +50,10 @@ internal static class SqlTokens
         return quote.Length == 1 ? text.Replace(quote + quote, quote, StringComparison.Ordinal) : text;
     }
 
-    private static string? Read(string sql, ref int position, bool hasBackslashEscapes, bool keepsStrings)
+    private static string? Read(string sql, ref int position, SqlDialect dialect, bool keepsStrings)
     {
         var start = position;
-        var dialect = hasBackslashEscapes ? SqlDialect.Backticks : SqlDialect.DollarQuotes;
-        (var kind, position, var isUnclosed) = SqlLexer.Read(sql, start, dialect);
+        (var kind, position, var isUnclosed) = SqlLexer.Read(sql, start, dialect.Quoting);
         return kind switch
         {
             SqlTokenKind.Comment or SqlTokenKind.VersionMark => null,

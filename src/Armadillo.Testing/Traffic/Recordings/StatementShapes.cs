@@ -1,4 +1,5 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Recordings;
@@ -15,25 +16,25 @@ internal sealed class StatementShapes(SecretMask secrets)
 
     private readonly Func<string, string> _hideGeneralized = secrets.ForRewritten(RequestNames.Generalize, int.MaxValue);
     private readonly Dictionary<string, StatementShape> _shapes = [];
-    private readonly Dictionary<(string Source, bool HasBackslashEscapes, string? Database), StatementShape> _ofSql = [];
+    private readonly Dictionary<(string Source, SqlDialect Dialect, string? Database), StatementShape> _ofSql = [];
 
     public StatementShape Get(ProtocolRequest request, RequestStatement statement, string? database)
     {
         if (statement is { Shape: null, IsSql: true, Source: { } source })
         {
-            return GetOfSql(source, statement.HasBackslashEscapes, database);
+            return GetOfSql(source, statement.Dialect, database);
         }
 
         var text = statement.Shape ?? (request.HttpTarget is { } target ? Describe(target, database) : request.Name);
         return Get(text, outline: text);
     }
 
-    private StatementShape GetOfSql(string source, bool hasBackslashEscapes, string? database)
+    private StatementShape GetOfSql(string source, SqlDialect dialect, string? database)
     {
-        if (!_ofSql.TryGetValue((source, hasBackslashEscapes, database), out var shape))
+        if (!_ofSql.TryGetValue((source, dialect, database), out var shape))
         {
-            var (text, outline) = SqlShape.Write(source, hasBackslashEscapes, database);
-            shape = _ofSql[(source, hasBackslashEscapes, database)] = Get(text, outline);
+            var (text, outline) = SqlShape.Write(source, dialect, database);
+            shape = _ofSql[(source, dialect, database)] = Get(text, outline);
         }
 
         return shape;

@@ -41,8 +41,7 @@ internal sealed class TransactionNumbers
         var lastBoundary = statements.FindLastIndex(statement => IsEnd(statement) || statement.Operation == StatementOperation.Begin);
         foreach (var (index, statement) in statements.Index())
         {
-            // In this dialect, a begin commits the open transaction.
-            if (statement is { Operation: StatementOperation.Begin, HasBackslashEscapes: true })
+            if (statement is { Operation: StatementOperation.Begin, Dialect.CommitsImplicitly: true })
             {
                 open = null;
             }

@@ -40,10 +40,9 @@ internal sealed class PointSelection(Requests requests, Fail fail)
             .TakeWhile(statement => !EndsTransaction(statement)).Prepend(request.NewStatements[commit]);
     }
 
-    /// <summary>In the dialect with backslashes, a begin commits what came before it.</summary>
     private static bool EndsTransaction(RequestStatement statement) => statement
         is { Operation: StatementOperation.Commit or StatementOperation.Rollback }
-        or { Operation: StatementOperation.Begin, HasBackslashEscapes: true };
+        or { Operation: StatementOperation.Begin, Dialect.CommitsImplicitly: true };
 
     private static StatementRoles GetRoles(Requests requests, Fail fail)
     {

@@ -45,8 +45,7 @@ internal static class DriverQueries
             return true;
         }
 
-        // In the other dialect, @@ is an operator.
-        return statement.Routine is null && (Has("CONNECTION_ID()") || Has(statement.HasBackslashEscapes ? "@@" : "SELECT @@"));
+        return statement.Routine is null && (Has("CONNECTION_ID()") || Has(statement.Dialect.HasSystemVariables ? "@@" : "SELECT @@"));
 
         bool Has(string subject) => text.Contains(subject, StringComparison.OrdinalIgnoreCase);
     }

@@ -38,7 +38,7 @@ internal sealed class NamePattern
             return false;
         }
 
-        var defaultSchema = statement.HasBackslashEscapes ? request.Database : "public";
+        var defaultSchema = statement.Dialect.DefaultSchema ?? request.Database;
         return _schema is null || IsLike(access.Schema ?? defaultSchema ?? "", _schema, ignoresCase: true);
     }
 }

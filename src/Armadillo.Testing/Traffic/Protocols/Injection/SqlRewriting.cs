@@ -1,4 +1,6 @@
+using System.ComponentModel;
 using System.Text;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Protocols.Injection;
 
@@ -7,36 +9,47 @@ public static class SqlRewriting
 {
     /// <summary>Returns the text with another statement in place of one. The other bytes stay as they are, in any encoding.</summary>
     /// <param name="sql">The text.</param>
-    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings and <c>#</c> comments.</param>
+    /// <param name="dialect">The dialect of the server.</param>
     /// <param name="index">The position of the statement among those that are not empty.</param>
     /// <param name="replacement">The other statement, in ASCII.</param>
     /// <exception cref="NotSupportedException">The statement may be a part of another one, or follows an upload.</exception>
-    public static byte[] ReplaceStatement(ReadOnlySpan<byte> sql, bool hasBackslashEscapes, int index, string replacement) =>
-        Rewrite(sql, hasBackslashEscapes, index, _ => replacement);
+    public static byte[] ReplaceStatement(ReadOnlySpan<byte> sql, SqlDialect dialect, int index, string replacement) =>
+        Rewrite(sql, dialect, index, _ => replacement);
 
     /// <summary>Returns the text with further statements around one. The other bytes stay as they are, in any encoding.</summary>
     /// <param name="sql">The text.</param>
-    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings and <c>#</c> comments.</param>
+    /// <param name="dialect">The dialect of the server.</param>
     /// <param name="index">The position of the statement among those that are not empty.</param>
     /// <param name="before">The statements before it, in ASCII.</param>
     /// <param name="after">The statements after it, in ASCII.</param>
     /// <exception cref="NotSupportedException">The statement may be a part of another one, or follows an upload.</exception>
     public static byte[] SurroundStatement(
+        ReadOnlySpan<byte> sql, SqlDialect dialect, int index, IReadOnlyList<string> before, IReadOnlyList<string> after) =>
+        Rewrite(sql, dialect, index, statement => string.Join(';', [.. before, statement, .. after]));
+
+    /// <summary>Calls the overload with <see cref="SqlDialect.Backticks"/> or <see cref="SqlDialect.DollarQuotes"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static byte[] ReplaceStatement(ReadOnlySpan<byte> sql, bool hasBackslashEscapes, int index, string replacement) =>
+        ReplaceStatement(sql, SqlDialect.FromEscapes(hasBackslashEscapes), index, replacement);
+
+    /// <summary>Calls the overload with <see cref="SqlDialect.Backticks"/> or <see cref="SqlDialect.DollarQuotes"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static byte[] SurroundStatement(
         ReadOnlySpan<byte> sql, bool hasBackslashEscapes, int index, IReadOnlyList<string> before, IReadOnlyList<string> after) =>
-        Rewrite(sql, hasBackslashEscapes, index, statement => string.Join(';', [.. before, statement, .. after]));
+        SurroundStatement(sql, SqlDialect.FromEscapes(hasBackslashEscapes), index, before, after);
 
     /// <summary>Returns whether a statement begins a routine, a trigger or a rule whose body goes on after the next semicolon.</summary>
     internal static bool DefinesBody(RequestStatement statement) =>
         statement is { IsSql: true, Operation: StatementOperation.Unknown, Source: { } source }
-        && SqlTokens.Split(source.ToUpperInvariant(), hasBackslashEscapes: false) is [["CREATE" or "ALTER", ..] words, ..]
+        && SqlTokens.Split(source.ToUpperInvariant(), SqlDialect.DollarQuotes) is [["CREATE" or "ALTER", ..] words, ..]
         && OpensBlock(words);
 
-    private static byte[] Rewrite(ReadOnlySpan<byte> sql, bool hasBackslashEscapes, int index, Func<string, string> replace)
+    private static byte[] Rewrite(ReadOnlySpan<byte> sql, SqlDialect dialect, int index, Func<string, string> replace)
     {
         // Latin-1 has one character for each byte, so positions in the text are positions in the request.
         var text = Encoding.Latin1.GetString(sql);
         var positions = new List<Range>();
-        var statements = SqlTokens.Split(text, hasBackslashEscapes, keepsStrings: false, positions);
+        var statements = SqlTokens.Split(text, dialect, keepsStrings: false, positions);
         if (index >= statements.Count)
         {
             throw new NotSupportedException("the request is too long to find the statement in it");

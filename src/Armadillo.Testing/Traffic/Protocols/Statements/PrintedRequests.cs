@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Protocols;
 
@@ -46,7 +47,8 @@ internal static partial class PrintedRequests
     private static RequestStatement ReadSql(ProtocolRequest request, RequestStatement whole)
     {
         var hasBackticks = request.Text.Contains('`', StringComparison.Ordinal) && !request.Text.Contains('"', StringComparison.Ordinal);
-        var statements = SqlStatements.Read(request.Text, isTruncated: false, hasBackslashEscapes: hasBackticks, parameters: []);
+        var dialect = hasBackticks ? SqlDialect.Backticks : SqlDialect.DollarQuotes;
+        var statements = SqlStatements.Read(request.Text, isTruncated: false, dialect, parameters: []);
         var tables = statements.SelectMany(statement => statement.Tables).ToList();
         var words = request.Name.Split(' ');
         if (tables.Count == 0 && words[0] is not ("COMMIT" or "SELECT" or "CALL"))

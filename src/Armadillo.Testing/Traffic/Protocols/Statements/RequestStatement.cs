@@ -1,3 +1,5 @@
+using Armadillo.Testing.Protocols.Dialects;
+
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>One SQL statement, command or query of a request, in terms that are the same for all servers.</summary>
@@ -57,8 +59,8 @@ public sealed record RequestStatement(StatementOperation Operation)
     internal bool ControlsTransaction =>
         IsXa || Operation is StatementOperation.Begin or StatementOperation.Commit or StatementOperation.Rollback;
 
-    /// <summary>Whether it is SQL in the dialect with backslashes in strings.</summary>
-    internal bool HasBackslashEscapes { get; init; }
+    /// <summary>Its dialect, if it is SQL.</summary>
+    internal SqlDialect Dialect { get; init; } = SqlDialect.DollarQuotes;
 
     /// <summary>Whether its words without quotes are known to be keywords and names, so that none is a secret.</summary>
     internal bool HasOnlyQuotedStrings { get; init; }

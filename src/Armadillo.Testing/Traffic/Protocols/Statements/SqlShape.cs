@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Protocols;
 
@@ -7,15 +8,15 @@ namespace Armadillo.Testing.Protocols;
 internal static partial class SqlShape
 {
     /// <param name="sql">One statement.</param>
-    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings.</param>
+    /// <param name="dialect">The dialect of the server.</param>
     /// <param name="database">The current database, which is left out before a table, because a test's own has a generated name.</param>
     /// <returns>The whole text, and one without long lists of columns.</returns>
-    public static (string Text, string Outline) Write(string sql, bool hasBackslashEscapes, string? database)
+    public static (string Text, string Outline) Write(string sql, SqlDialect dialect, string? database)
     {
         var positions = new List<Range>();
-        var tokens = SqlTokens.Split(sql, hasBackslashEscapes, keepsStrings: false, positions).SelectMany(some => some).ToList();
-        var parameters = new SqlParameters([], areUnnumbered: hasBackslashEscapes);
-        var terms = new SqlTerms(sql, hasBackslashEscapes, parameters).Read(tokens, positions);
+        var tokens = SqlTokens.Split(sql, dialect, keepsStrings: false, positions).SelectMany(some => some).ToList();
+        var parameters = new SqlParameters([], dialect.HasUnnumberedParameters);
+        var terms = new SqlTerms(sql, dialect, parameters).Read(tokens, positions);
         var text = new StringBuilder();
         var written = new List<SqlTerm>();
         for (var index = 0; index < terms.Count; index++)
@@ -25,8 +26,7 @@ internal static partial class SqlShape
                 text.Append(' ');
             }
 
-            // In the other dialect, such a prefix is a schema.
-            if (hasBackslashEscapes && index + 2 < terms.Count && terms[index].Name == database && terms[index + 1].Word == ".")
+            if (dialect.SchemasAreDatabases && index + 2 < terms.Count && terms[index].Name == database && terms[index + 1].Word == ".")
             {
                 index += 2;
             }

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Protocols.Dialects;
+
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>Reads an SQL text into <see cref="RequestStatement"/>s.</summary>
@@ -8,12 +10,12 @@ internal static class SqlStatements
 
     /// <param name="sql">The text; null when it is unknown.</param>
     /// <param name="isTruncated">Whether its end is missing.</param>
-    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings.</param>
+    /// <param name="dialect">The dialect of the server.</param>
     /// <param name="parameters">The values of its placeholders.</param>
     public static List<RequestStatement> Read(
-        string? sql, bool isTruncated, bool hasBackslashEscapes, IReadOnlyList<StatementValue> parameters)
+        string? sql, bool isTruncated, SqlDialect dialect, IReadOnlyList<StatementValue> parameters)
     {
-        var statements = sql is null ? [] : Read(sql, hasBackslashEscapes, parameters);
+        var statements = sql is null ? [] : Read(sql, dialect, parameters);
         if (isTruncated && statements is [.., var last])
         {
             // The missing text may add a table or widen a filter.
@@ -36,13 +38,13 @@ internal static class SqlStatements
         Values = access.Values,
     };
 
-    private static List<RequestStatement> Read(string sql, bool hasBackslashEscapes, IReadOnlyList<StatementValue> parameters)
+    private static List<RequestStatement> Read(string sql, SqlDialect dialect, IReadOnlyList<StatementValue> parameters)
     {
-        var reader = new SqlTerms(sql, hasBackslashEscapes, new SqlParameters(parameters, areUnnumbered: hasBackslashEscapes));
+        var reader = new SqlTerms(sql, dialect, new SqlParameters(parameters, dialect.HasUnnumberedParameters));
         var positions = new List<Range>();
         var statements = new List<RequestStatement>();
         var offset = 0;
-        foreach (var tokens in SqlTokens.Split(sql, hasBackslashEscapes, keepsStrings: false, positions))
+        foreach (var tokens in SqlTokens.Split(sql, dialect, keepsStrings: false, positions))
         {
             var terms = reader.Read(tokens, positions.GetRange(offset, tokens.Count));
 
@@ -53,15 +55,15 @@ internal static class SqlStatements
             statements.Add(Read(tokens, terms) with
             {
                 Source = source,
-                HasBackslashEscapes = hasBackslashEscapes,
+                Dialect = dialect,
                 IsXa = tokens[0].Equals("XA", StringComparison.OrdinalIgnoreCase),
                 ContinuesCursor = tokens[0].Equals("FETCH", StringComparison.OrdinalIgnoreCase),
                 Outline = SqlOutline.Write(sql, terms),
-                EmbeddedValues = ListEmbeddedValues(source, hasBackslashEscapes),
+                EmbeddedValues = ListEmbeddedValues(source, dialect),
             });
         }
 
-        if (statements is [.., var last] && ListEmbeddedValues(sql[positions[offset - 1].End..], hasBackslashEscapes) is [_, ..] inComment)
+        if (statements is [.., var last] && ListEmbeddedValues(sql[positions[offset - 1].End..], dialect) is [_, ..] inComment)
         {
             statements[^1] = last with { EmbeddedValues = [.. last.EmbeddedValues, .. inComment] };
         }
@@ -70,15 +72,15 @@ internal static class SqlStatements
     }
 
     /// <summary>Reads the text from each further INSERT up to the next one, without regard to what surrounds it.</summary>
-    private static List<StatementValue> ListEmbeddedValues(string source, bool hasBackslashEscapes)
+    private static List<StatementValue> ListEmbeddedValues(string source, SqlDialect dialect)
     {
         var text = RequestNames.Cut(source, MaxEmbeddedLength);
         var values = new List<StatementValue>();
         while (text.LastIndexOf("INSERT", StringComparison.OrdinalIgnoreCase) is > 0 and var start)
         {
             var (insert, positions) = (text[start..], new List<Range>());
-            var tokens = SqlTokens.Split(insert, hasBackslashEscapes, keepsStrings: false, positions).First();
-            var reader = new SqlTerms(insert, hasBackslashEscapes, new SqlParameters([], areUnnumbered: hasBackslashEscapes));
+            var tokens = SqlTokens.Split(insert, dialect, keepsStrings: false, positions).First();
+            var reader = new SqlTerms(insert, dialect, new SqlParameters([], dialect.HasUnnumberedParameters));
             values.AddRange(SqlValues.List(reader.Read(tokens, positions.GetRange(0, tokens.Count))));
             text = text[..start];
         }

@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Protocols;
 
@@ -32,9 +33,9 @@ internal sealed record SqlTerm(string Word, int Start, int End)
 
 /// <summary>Turns the tokens of an SQL text into terms, so that a value is the same whether it is a literal or a parameter.</summary>
 /// <param name="sql">The text.</param>
-/// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings.</param>
+/// <param name="dialect">The dialect of the server.</param>
 /// <param name="parameters">The values of its placeholders.</param>
-internal sealed class SqlTerms(string sql, bool hasBackslashEscapes, SqlParameters parameters)
+internal sealed class SqlTerms(string sql, SqlDialect dialect, SqlParameters parameters)
 {
     /// <summary>Returns the terms of one statement. Call it for the statements in their order.</summary>
     /// <param name="tokens">The tokens of the statement.</param>
@@ -42,7 +43,7 @@ internal sealed class SqlTerms(string sql, bool hasBackslashEscapes, SqlParamete
     public List<SqlTerm> Read(List<string> tokens, List<Range> positions)
     {
         // With the mode ANSI_QUOTES, double quotes enclose names in both dialects. No string can stand where a table does.
-        var hasAnsiQuotes = hasBackslashEscapes && Enumerable.Range(1, tokens.Count - 1).Any(index =>
+        var hasAnsiQuotes = dialect.HasDoubleQuotedStrings && Enumerable.Range(1, tokens.Count - 1).Any(index =>
             sql[positions[index].Start] == '"' && tokens[index - 1].ToUpperInvariant() is "FROM" or "JOIN" or "INTO" or "UPDATE");
         var terms = new List<SqlTerm>();
         foreach (var (token, position) in tokens.Zip(positions))
@@ -116,7 +117,7 @@ internal sealed class SqlTerms(string sql, bool hasBackslashEscapes, SqlParamete
             return ReadNumber(term, earlier);
         }
 
-        var token = SqlLexer.Read(sql, term.Start, hasBackslashEscapes ? SqlDialect.Backticks : SqlDialect.DollarQuotes);
+        var token = SqlLexer.Read(sql, term.Start, dialect.Quoting);
         if (token.Kind != SqlTokenKind.String)
         {
             return term with { Value = StatementValue.Unknown };
@@ -142,7 +143,7 @@ internal sealed class SqlTerms(string sql, bool hasBackslashEscapes, SqlParamete
 
         var quoted = literal.TrimStart("Ee");
         var content = quoted[1..^(isUnclosed ? 0 : 1)];
-        var text = Unescape(content, quoted[0], hasEscapes: hasBackslashEscapes || quoted.Length < literal.Length);
+        var text = Unescape(content, quoted[0], hasEscapes: dialect.HasBackslashEscapes || quoted.Length < literal.Length);
         return new StatementValue(text) { IsString = true, Escaped = text.Length == content.Length ? null : content.ToString() };
     }
 
@@ -179,11 +180,10 @@ internal sealed class SqlTerms(string sql, bool hasBackslashEscapes, SqlParamete
             return value;
         }
 
-        // The dialect with backslashes has no type for flags, so its clients send them as numbers.
         var normal = text.ToUpperInvariant() switch
         {
-            "TRUE" => hasBackslashEscapes ? "1" : "true",
-            "FALSE" => hasBackslashEscapes ? "0" : "false",
+            "TRUE" => dialect.HasBooleanType ? "true" : "1",
+            "FALSE" => dialect.HasBooleanType ? "false" : "0",
             "NULL" => "NULL",
             var number when number.Contains('.', StringComparison.Ordinal) && !number.Contains('E', StringComparison.Ordinal) =>
                 number.TrimEnd('0').TrimEnd('.'),

@@ -1,7 +1,6 @@
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
-using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
 
@@ -9,13 +8,14 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, Definitions Definitions)
 {
     public static async Task<SavedDatabases> CaptureAsync(
-        SqlSession session, ServerContext server, bool restoresRowOrder, AdvancingCounters? counters, CancellationToken cancellationToken)
+        SqlSession session, ServerContext server, CaptureOptions options, CancellationToken cancellationToken)
     {
-        var rows = await SavedRows.CaptureAsync(session, server, earlier: null, restoresRowOrder, counters, cancellationToken)
+        var rows = await SavedRows.CaptureAsync(
+            session, server, table => SavedTable.CaptureAsync(session, table, options, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         return new SavedDatabases(
             rows,
-            await AutoIncrements.CaptureAsync(session, rows.Tables.Select(saved => saved.Table), counters, cancellationToken)
+            await AutoIncrements.CaptureAsync(session, rows.Tables.Select(saved => saved.Table), options.Counters, cancellationToken)
                 .ConfigureAwait(false),
             await Definitions.ReadAsync(session, cancellationToken).ConfigureAwait(false));
     }
@@ -24,7 +24,8 @@ internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, D
     public async Task<SavedDatabases> AddNewTablesAsync(
         SqlSession session, ServerContext server, Definitions definitions, CancellationToken cancellationToken)
     {
-        var rows = await SavedRows.CaptureAsync(session, server, Rows, restoresRowOrder: false, counters: null, cancellationToken)
+        var rows = await SavedRows.CaptureAsync(
+            session, server, table => Task.FromResult(Rows.Find(table.Name) ?? SavedTable.CreateEmpty(table)), cancellationToken)
             .ConfigureAwait(false);
         return new SavedDatabases(rows, Counters.Add(rows.Tables.Select(saved => saved.Table)), definitions);
     }

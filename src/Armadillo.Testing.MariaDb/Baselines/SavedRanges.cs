@@ -15,11 +15,11 @@ internal sealed class SavedRanges(List<SavedRange> ranges)
 
     private const int QueriesPerRoundTrip = 100;
 
-    public IEnumerable<Row> Rows => ranges.SelectMany(range => range.Rows);
+    public IReadOnlyCollection<Row> Rows => RowStore.Join(ranges.ConvertAll(range => range.Rows));
 
     /// <summary>Saves a table. The session must be in a transaction with one snapshot.</summary>
     public static async Task<SavedRanges> CaptureAsync(
-        SqlSession session, Table table, bool withValues, CancellationToken cancellationToken)
+        SqlSession session, Table table, bool withValues, RowStore store, CancellationToken cancellationToken)
     {
         try
         {
@@ -46,7 +46,8 @@ internal sealed class SavedRanges(List<SavedRange> ranges)
 
         async Task<SavedRange> CaptureRangeAsync(string condition, string query) => new(
             condition,
-            await TableRows.ReadAsync(session, table, withValues, $"WHERE {condition}", cancellationToken).ConfigureAwait(false),
+            await store.AddAsync(TableRows.StreamAsync(session, table, withValues, $"WHERE {condition}", cancellationToken))
+                .ConfigureAwait(false),
             query,
             (await session.QueryAsync(query, cancellationToken).ConfigureAwait(false))[0][0]);
     }
@@ -72,15 +73,15 @@ internal sealed class SavedRanges(List<SavedRange> ranges)
         if (KeyRanges.MayMissRows(ranges[0].Condition)
             && found != await CountAsync(session, table, isolation, cancellationToken).ConfigureAwait(false))
         {
-            differing = [new SavedRange("TRUE", [.. Rows], Query: "", Checksum: "")];
+            differing = [new SavedRange("TRUE", Rows, Query: "", Checksum: "")];
         }
 
         var changes = new List<RangeChange>();
         foreach (var range in differing)
         {
             var query = $"{isolation}SELECT {table.RowHash} FROM {table.Name.Quoted} WHERE {range.Condition}";
-            var hashes = await session.QueryAsync(query, static row => row.GetString(0), cancellationToken).ConfigureAwait(false);
-            changes.Add(range.Compare(hashes));
+            var hashes = session.StreamAsync(query, static row => row.GetString(0), cancellationToken);
+            changes.Add(range.Compare(await RowHashes.ReadAsync(range.Rows, hashes).ConfigureAwait(false)));
         }
 
         return changes.FindAll(change => change.Surplus.Count > 0 || change.Missing.Count > 0);
@@ -96,10 +97,24 @@ internal sealed class SavedRanges(List<SavedRange> ranges)
 /// <param name="Rows">The rows.</param>
 /// <param name="Query">The query for its checksum.</param>
 /// <param name="Checksum">The result of that query.</param>
-internal sealed record SavedRange(string Condition, List<Row> Rows, string Query, string Checksum)
+internal sealed record SavedRange(string Condition, IReadOnlyCollection<Row> Rows, string Query, string Checksum)
 {
+    /// <summary>If all rows were deleted, or some were appended, the saved rows need not be loaded into memory.</summary>
+    public RangeChange Compare(RowHashes hashes)
+    {
+        if (hashes is { EqualCount: 0, Rest: [] })
+        {
+            return new RangeChange(Condition, [], Rows, KeepsWrittenOrder: true);
+        }
+
+        var added = hashes.Rest.ToHashSet();
+        return hashes.EqualCount == Rows.Count && !Rows.Any(row => added.Contains(row.Hash))
+            ? new RangeChange(Condition, [.. added], [], KeepsWrittenOrder: true)
+            : Compare(hashes.ToList());
+    }
+
     /// <summary>Nothing tells equal rows apart, so if there are too many of them, all are deleted and written again.</summary>
-    public RangeChange Compare(List<string> hashes)
+    private RangeChange Compare(List<string> hashes)
     {
         var expected = Rows.CountBy(row => row.Hash).ToDictionary();
         var remaining = hashes.CountBy(hash => hash).ToDictionary();
@@ -128,4 +143,4 @@ internal sealed record SavedRange(string Condition, List<Row> Rows, string Query
 /// <param name="Surplus">The hashes of the rows to delete.</param>
 /// <param name="Missing">The rows to insert.</param>
 /// <param name="KeepsWrittenOrder">Whether the remaining rows, followed by the inserted ones, have the order of the baseline.</param>
-internal sealed record RangeChange(string Condition, List<string> Surplus, List<Row> Missing, bool KeepsWrittenOrder);
+internal sealed record RangeChange(string Condition, List<string> Surplus, IReadOnlyCollection<Row> Missing, bool KeepsWrittenOrder);

@@ -1,7 +1,6 @@
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
-using Armadillo.Testing.Records;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
@@ -25,13 +24,10 @@ internal sealed class SavedRows(
     /// <summary>Saves the rows of all tables.</summary>
     /// <param name="session">A connection of the kit.</param>
     /// <param name="server">Says which tables are excluded.</param>
-    /// <param name="earlier">When new tables are kept, the rows that were saved before. The new tables are saved as empty.</param>
-    /// <param name="restoresRowOrder">Whether large tables without a key are written again as a whole.</param>
-    /// <param name="counters">Null when the reset restores the sequences.</param>
+    /// <param name="saveAsync">Saves one table.</param>
     /// <param name="cancellationToken">Cancels the capture.</param>
     public static async Task<SavedRows> CaptureAsync(
-        SqlSession session, ServerContext server, SavedRows? earlier, bool restoresRowOrder, AdvancingCounters? counters,
-        CancellationToken cancellationToken)
+        SqlSession session, ServerContext server, Func<Table, Task<SavedTable>> saveAsync, CancellationToken cancellationToken)
     {
         var catalog = await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false);
         var excludedNames = await FindExcludedAsync(session, server, catalog, cancellationToken).ConfigureAwait(false);
@@ -48,15 +44,7 @@ internal sealed class SavedRows(
         var tables = new Dictionary<TableName, SavedTable>();
         foreach (var table in catalog.Where(table => !excludedNames.Contains(table.Name)))
         {
-            if (earlier is null)
-            {
-                tables[table.Name] = await SavedTable.CaptureAsync(session, table, restoresRowOrder, counters, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-            else
-            {
-                tables[table.Name] = earlier.Find(table.Name) ?? SavedTable.CreateEmpty(table);
-            }
+            tables[table.Name] = await saveAsync(table).ConfigureAwait(false);
         }
 
         await session.ExecuteAsync("COMMIT", cancellationToken).ConfigureAwait(false);

@@ -3,14 +3,13 @@ using System.Globalization;
 using System.Text;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
-using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>The rows of one table or sequence at the baseline.</summary>
-internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, string? whyNotWritable)
+internal sealed class SavedTable(Table table, IReadOnlyCollection<Row> rows, bool hasValues, string? whyNotWritable)
 {
-    /// <summary>Of a larger table only the hashes are kept in memory, which suffice to remove added rows.</summary>
+    /// <summary>Of a larger table only the hashes are kept, which suffice to remove added rows.</summary>
     private const long MaxSize = 64 << 20;
 
     /// <summary>Applies to the next statement only.</summary>
@@ -20,7 +19,7 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
 
     public Table Table => table;
 
-    public IReadOnlyList<Row> Rows => rows;
+    public IReadOnlyCollection<Row> Rows => rows;
 
     /// <summary>Whether it is a sequence from which applications may hold ids in advance, so that its position is not compared.</summary>
     public bool KeepsPosition { get; private init; }
@@ -34,23 +33,33 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     /// <summary>Null for a table that is compared row by row.</summary>
     private SavedRanges? Ranges { get; init; }
 
+    /// <summary>Stands for the many rows of the time zones, which the reset never writes; null for other tables.</summary>
+    private string? Checksum { get; init; }
+
     /// <summary>Describes a table that was created after the baseline, so that the reset empties it.</summary>
     public static SavedTable CreateEmpty(Table table) =>
         new(table, [], hasValues: true, table.IsSequence ? "it is a new sequence" : FindWhyNotWritable(table));
 
     public static async Task<SavedTable> CaptureAsync(
-        SqlSession session, Table table, bool restoresRowOrder, AdvancingCounters? counters, CancellationToken cancellationToken)
+        SqlSession session, Table table, CaptureOptions options, CancellationToken cancellationToken)
     {
+        var (store, restoresRowOrder, counters) = options;
         var whyNotWritable = FindWhyNotWritable(table);
+        if (table.Name is { Database: "mysql", Name: "time_zone_transition" or "time_zone_transition_type" })
+        {
+            var checksum = await ReadChecksumAsync(session, table, cancellationToken).ConfigureAwait(false);
+            return new SavedTable(table, [], hasValues: false, whyNotWritable) { Checksum = checksum };
+        }
+
         var hasValues = whyNotWritable is null && table.Size <= MaxSize;
         var isReloaded = restoresRowOrder && hasValues && !table.HasPrimaryKey;
         var mayHaveRanges = !isReloaded && whyNotWritable is null && table is { IsTransactional: true, Columns.Count: > 0 };
         var limit = mayHaveRanges ? $"LIMIT {SavedRanges.MaxSmallRows + 1}" : "";
-        var rows = await TableRows.ReadAsync(session, table, hasValues, limit, cancellationToken).ConfigureAwait(false);
+        var rows = await store.AddAsync(TableRows.StreamAsync(session, table, hasValues, limit, cancellationToken)).ConfigureAwait(false);
         if (mayHaveRanges && rows.Count > SavedRanges.MaxSmallRows)
         {
-            var ranges = await SavedRanges.CaptureAsync(session, table, hasValues, cancellationToken).ConfigureAwait(false);
-            return new SavedTable(table, [.. ranges.Rows], hasValues, whyNotWritable) { Ranges = ranges };
+            var ranges = await SavedRanges.CaptureAsync(session, table, hasValues, store, cancellationToken).ConfigureAwait(false);
+            return new SavedTable(table, ranges.Rows, hasValues, whyNotWritable) { Ranges = ranges };
         }
 
         if (!table.IsSequence || !hasValues)
@@ -59,16 +68,17 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
         }
 
         AdvancingSequence? advancing = null;
-        var increment = GetNumber(table, rows[0], "increment");
+        var row = rows.First();
+        var increment = GetNumber(table, row, "increment");
         if (Int128.Abs(increment) == 1)
         {
-            if (counters is null || GetNumber(table, rows[0], "cycle_option") != 0)
+            if (counters is null || GetNumber(table, row, "cycle_option") != 0)
             {
                 return new SavedTable(table, rows, hasValues, whyNotWritable);
             }
 
-            var last = GetNumber(table, rows[0], increment > 0 ? "maximum_value" : "minimum_value");
-            advancing = new AdvancingSequence(table.Name, counters, increment, GetNumber(table, rows[0], "next_not_cached_value"), last);
+            var last = GetNumber(table, row, increment > 0 ? "maximum_value" : "minimum_value");
+            advancing = new AdvancingSequence(table.Name, counters, increment, GetNumber(table, row, "next_not_cached_value"), last);
         }
 
         table = table with { Columns = [.. table.Columns.Where(column => column.Name is not ("next_not_cached_value" or "cycle_count"))] };
@@ -87,6 +97,12 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     /// <returns><see langword="null"/> when it is at the baseline.</returns>
     public async Task<TableChange?> CompareAsync(SqlSession session, bool isLocked, CancellationToken cancellationToken)
     {
+        if (Checksum is not null)
+        {
+            var isEqual = Checksum == await ReadChecksumAsync(session, table, cancellationToken).ConfigureAwait(false);
+            return isEqual ? null : CreateChange([], []);
+        }
+
         var start = Stopwatch.GetTimestamp();
         var change = Ranges is null
             ? await CompareRowsAsync(session, cancellationToken).ConfigureAwait(false)
@@ -135,7 +151,7 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
         IsReordered |= !table.HasPrimaryKey && changes.Exists(change => !change.KeepsWrittenOrder);
 
         // All deletions come first, so that no unique value is in the way.
-        List<Row> missing = [.. changes.SelectMany(change => change.Missing)];
+        var missing = RowStore.Join(changes.ConvertAll(change => change.Missing));
         return CreateChange(changes.SelectMany(change => GetDeletes(change.Surplus, change.Condition)), missing) with
         {
             Conditions = [.. changes.Where(change => change.Missing.Count > 0).Select(change => change.Condition)],
@@ -144,11 +160,17 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
 
     private async Task<TableChange?> FindChangeAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        var current = await TableRows.ReadAsync(session, table, withValues: false, cancellationToken).ConfigureAwait(false);
-        var counts = current.CountBy(row => row.Hash).ToDictionary();
+        var found = TableRows.StreamAsync(session, table, withValues: false, clause: "", cancellationToken).Select(row => row.Hash);
+        var hashes = await RowHashes.ReadAsync(rows, found).ConfigureAwait(false);
+        if (hashes.IsBaseline)
+        {
+            return null;
+        }
+
+        var current = hashes.ToList();
+        var counts = current.CountBy(hash => hash).ToDictionary();
         var expected = rows.CountBy(row => row.Hash).ToDictionary();
-        var hasMovedRows = hasValues && table is { IsTransactional: true, HasPrimaryKey: false }
-            && !current.Select(row => row.Hash).SequenceEqual(rows.Select(row => row.Hash));
+        var hasMovedRows = hasValues && table is { IsTransactional: true, HasPrimaryKey: false };
         if (!hasMovedRows && counts.Count == expected.Count && counts.All(count => expected.GetValueOrDefault(count.Key) == count.Value))
         {
             return null;
@@ -156,7 +178,7 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
 
         // Without a clustered key, queries return rows in the order in which they were written. So all are written again.
         var isRewritten = !table.IsTransactional || !table.HasPrimaryKey;
-        var missing = isRewritten ? rows : rows.FindAll(row => !counts.ContainsKey(row.Hash));
+        var missing = isRewritten ? rows : [.. rows.Where(row => !counts.ContainsKey(row.Hash))];
         IEnumerable<string> deletes = table.IsSequence ? []
             : isRewritten ? [$"DELETE FROM {table.Name.Quoted}"]
             : GetDeletes(counts.Keys.Except(expected.Keys), "TRUE");
@@ -166,11 +188,14 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     private IEnumerable<string> GetDeletes(IEnumerable<string> hashes, string condition) => hashes.Chunk(10_000)
         .Select(some => $"DELETE FROM {table.Name.Quoted} WHERE {condition} AND {table.RowHash} IN ('{string.Join("','", some)}')");
 
-    private TableChange CreateChange(IEnumerable<string> deletes, List<Row> missing)
+    private TableChange CreateChange(IEnumerable<string> deletes, IReadOnlyCollection<Row> missing)
     {
         var obstacle = whyNotWritable ?? (missing.Count > 0 && !hasValues ? "it is too large to keep in memory" : null);
         return new TableChange(this, missing, deletes.Concat(TableRows.GetInserts(table, table.Name.Quoted, missing)), obstacle);
     }
+
+    private static async Task<string> ReadChecksumAsync(SqlSession session, Table table, CancellationToken cancellationToken) =>
+        (await session.QueryAsync($"CHECKSUM TABLE {table.Name.Quoted}", cancellationToken).ConfigureAwait(false))[0][1];
 
     private static string? FindWhyNotWritable(Table table) => table switch
     {
@@ -190,7 +215,7 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
 /// <param name="Inserted">The rows that the statements insert.</param>
 /// <param name="Statements">The statements.</param>
 /// <param name="Obstacle">Why they cannot be used; <see langword="null"/> when they can.</param>
-internal sealed record TableChange(SavedTable Saved, IReadOnlyList<Row> Inserted, IEnumerable<string> Statements, string? Obstacle)
+internal sealed record TableChange(SavedTable Saved, IReadOnlyCollection<Row> Inserted, IEnumerable<string> Statements, string? Obstacle)
 {
     /// <summary>Select the parts of the table that get the inserted rows.</summary>
     public IReadOnlyList<string> Conditions { get; init; } = ["TRUE"];

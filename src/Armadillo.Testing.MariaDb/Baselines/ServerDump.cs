@@ -46,7 +46,7 @@ internal static partial class ServerDump
         var dump = await clients.RunAsync(new ClientCommand(server.Product.Dump, arguments), cancellationToken).ConfigureAwait(false);
         var queries = new ClientCommand(server.Product.Client, ["--batch", "--skip-column-names"])
         {
-            Input = Encoding.UTF8.GetBytes(server.Product.IsMySql ? MySqlQueries : Queries),
+            WriteInput = input => input.Write(Encoding.UTF8.GetBytes(server.Product.IsMySql ? MySqlQueries : Queries)),
         };
         var settings = server.IsExisting ? [] : await clients.RunOrThrowAsync(queries, cancellationToken).ConfigureAwait(false);
 

@@ -66,8 +66,8 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
 
     protected async Task CaptureDatabasesAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        Databases = _captured = await SavedDatabases.CaptureAsync(session, Server, RestoresRowOrder, AdvancingCounters, cancellationToken)
-            .ConfigureAwait(false);
+        var options = new CaptureOptions(new RowStore(() => StorageDirectory), RestoresRowOrder, AdvancingCounters);
+        Databases = _captured = await SavedDatabases.CaptureAsync(session, Server, options, cancellationToken).ConfigureAwait(false);
         Warn(Server.Exclusions.DescribeUnmatched(
             [.. Databases.Rows.Excluded.SelectMany(table => new[] { table.Name.Name, $"{table.Name}" })]));
         if (Databases.Rows.Tables.Any(saved => saved.Table.Name.Name.Equals("qrtz_triggers", StringComparison.OrdinalIgnoreCase)))

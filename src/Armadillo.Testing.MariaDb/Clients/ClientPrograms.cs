@@ -34,7 +34,11 @@ internal sealed class ClientPrograms(ServerContext context)
         try
         {
             var output = Path.Combine(exchange, "output");
-            await File.WriteAllBytesAsync(Path.Combine(exchange, "input"), command.Input, cancellationToken).ConfigureAwait(false);
+            using (var input = File.Create(Path.Combine(exchange, "input")))
+            {
+                command.WriteInput?.Invoke(input);
+            }
+
             await File.WriteAllBytesAsync(output, [], cancellationToken).ConfigureAwait(false);
             string[] arguments =
             [
@@ -46,6 +50,13 @@ internal sealed class ClientPrograms(ServerContext context)
             var (exitCode, errors) = await (IsInContainer
                 ? _server.RunInContainerAsync(["/bin/sh", .. arguments], exchange, cancellationToken)
                 : RunShellAsync(arguments, cancellationToken)).ConfigureAwait(false);
+            if (command.Output is { } target)
+            {
+                using var written = File.OpenRead(output);
+                await written.CopyToAsync(target, cancellationToken).ConfigureAwait(false);
+                return new ClientResult(exitCode, [], errors.Trim());
+            }
+
             return new ClientResult(exitCode, await File.ReadAllBytesAsync(output, cancellationToken).ConfigureAwait(false), errors.Trim());
         }
         finally
@@ -64,7 +75,7 @@ internal sealed class ClientPrograms(ServerContext context)
         return result.ExitCode == 0 ? result.Output : throw new IOException($"{command.Program} failed for {_server.Name}: {error}");
     }
 
-    /// <summary>Loads the named time zones if the image has them, as its entry point would. Debian's package does not load them.</summary>
+    /// <summary>Loads the named time zones if the image has them, as its entry point would.</summary>
     public async Task LoadTimeZonesAsync(CancellationToken cancellationToken)
     {
         const string Script = Environment + "PATH=\"$3$PATH\"; [ -d /usr/share/zoneinfo ] && command -v \"$1\" >/dev/null || exit 0; "
@@ -108,7 +119,11 @@ internal sealed class ClientPrograms(ServerContext context)
 /// <summary>One run of a client program.</summary>
 internal sealed record ClientCommand(string Program, IReadOnlyList<string> Arguments)
 {
-    public byte[] Input { get; init; } = [];
+    /// <summary>Writes its standard input. Default: nothing.</summary>
+    public Action<Stream>? WriteInput { get; init; }
+
+    /// <summary>Receives its standard output. Default: the result does.</summary>
+    public Stream? Output { get; init; }
 
     /// <summary>The option file that says as whom it connects. Default: the administrator's.</summary>
     public string? OptionsPath { get; init; }

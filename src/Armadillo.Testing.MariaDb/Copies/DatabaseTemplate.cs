@@ -45,17 +45,18 @@ internal sealed partial class DatabaseTemplate(ServerContext server, string? pat
         var grants = server.IsExisting ? [] : await DatabaseGrants.ReadAsync(session, stored, cancellationToken).ConfigureAwait(false);
 
         // Rows are dumped apart from definitions, so that no name is replaced in them. Triggers come last, so that they do not fire.
-        var script = new StringBuilder($"SET sql_mode = '';\n{Redirect(AsBytes(database[0][1]))};\nUSE `{Placeholder}`;\n");
+        using var script = File.Create(FilePath);
+        Write(script, $"SET sql_mode = '';\n{Redirect(AsBytes(database[0][1]))};\nUSE `{Placeholder}`;\n");
         if (objects.Count > 0)
         {
-            var schema = await DumpAsync(["--no-data", "--skip-triggers", "--routines"], [], cancellationToken).ConfigureAwait(false);
-            var rows = await DumpRowsAsync(session, stored, cancellationToken).ConfigureAwait(false);
-            var triggers = await DumpAsync(["--no-data", "--no-create-info", "--events"], [], cancellationToken).ConfigureAwait(false);
-            script.Append(Redirect(schema)).Append(rows).Append(FinalSemicolon().Replace(Redirect(triggers), " "));
+            var schema = await DumpDefinitionsAsync(["--skip-triggers", "--routines"], cancellationToken).ConfigureAwait(false);
+            Write(script, Redirect(schema));
+            await DumpRowsAsync(session, stored, script, cancellationToken).ConfigureAwait(false);
+            var triggers = await DumpDefinitionsAsync(["--no-create-info", "--events"], cancellationToken).ConfigureAwait(false);
+            Write(script, FinalSemicolon().Replace(Redirect(triggers), " "));
         }
 
-        script.AppendJoin("", grants.Select(grant => Redirect(AsBytes($"{grant};\n"))));
-        await File.WriteAllTextAsync(FilePath, script.ToString(), Encoding.Latin1, cancellationToken).ConfigureAwait(false);
+        Write(script, string.Concat(grants.Select(grant => Redirect(AsBytes($"{grant};\n")))));
 
         string Redirect(string definitions) => references.Aggregate(definitions, (text, name) => name.Redirect(text, Placeholder));
     }
@@ -68,10 +69,9 @@ internal sealed partial class DatabaseTemplate(ServerContext server, string? pat
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task CopyAsync(string name, CancellationToken cancellationToken)
     {
-        var script = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(FilePath, cancellationToken).ConfigureAwait(false));
         var command = new ClientCommand(server.Product.Client, ["--batch", "--binary-mode", "--comments"])
         {
-            Input = Encoding.Latin1.GetBytes(script.Replace($"`{Placeholder}`", AsBytes(SqlText.Quote(name)), StringComparison.Ordinal)),
+            WriteInput = input => WriteCopy(name, input),
         };
         await _clients.RunOrThrowAsync(command, cancellationToken).ConfigureAwait(false);
     }
@@ -82,7 +82,35 @@ internal sealed partial class DatabaseTemplate(ServerContext server, string? pat
 
     private static string AsBytes(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
 
-    private async Task<string> DumpRowsAsync(SqlSession session, string database, CancellationToken cancellationToken)
+    private static void Write(Stream script, string text) => script.Write(Encoding.Latin1.GetBytes(text));
+
+    /// <summary>Streams the file, with a name in place of the placeholder.</summary>
+    private void WriteCopy(string name, Stream target)
+    {
+        var placeholder = Encoding.ASCII.GetBytes($"`{Placeholder}`");
+        var buffer = new byte[64 * 1024];
+        var pending = 0;
+        using var file = File.OpenRead(FilePath);
+        while (file.Read(buffer.AsSpan(pending)) is > 0 and var count)
+        {
+            var rest = buffer.AsSpan(0, pending + count);
+            while (rest.IndexOf(placeholder) is >= 0 and var index)
+            {
+                target.Write(rest[..index]);
+                target.Write(Encoding.UTF8.GetBytes(SqlText.Quote(name)));
+                rest = rest[(index + placeholder.Length)..];
+            }
+
+            // The end may be the beginning of a placeholder.
+            pending = Math.Min(rest.Length, placeholder.Length - 1);
+            target.Write(rest[..^pending]);
+            rest[^pending..].CopyTo(buffer);
+        }
+
+        target.Write(buffer.AsSpan(0, pending));
+    }
+
+    private async Task DumpRowsAsync(SqlSession session, string database, Stream script, CancellationToken cancellationToken)
     {
         var tables = (await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false))
             .FindAll(table => table.Name.Database == database && !table.IsSequence && table.Engine is not ("MRG_MyISAM" or "MRG_MYISAM"));
@@ -98,34 +126,40 @@ internal sealed partial class DatabaseTemplate(ServerContext server, string? pat
             }
         }
 
-        var script = new StringBuilder();
         foreach (var group in tables.Except(undumpable).GroupBy(table => table.HasTransactionHistory))
         {
             string[] history = !group.Key && group.Any(table => table.IsVersioned) ? ["--dump-history"] : [];
             string[] options = ["--no-create-info", "--skip-triggers", "--hex-blob", "--complete-insert", .. history];
-            script.Append(await DumpAsync(options, group.Select(table => table.Name.Name), cancellationToken).ConfigureAwait(false));
+            var command = CreateDump(options, group.Select(table => table.Name.Name)) with { Output = script };
+            await _clients.RunOrThrowAsync(command, cancellationToken).ConfigureAwait(false);
         }
 
-        script.Append("SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', foreign_key_checks = 0;\n");
+        Write(script, "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', foreign_key_checks = 0;\n");
         foreach (var table in undumpable)
         {
-            var rows = await TableRows.ReadAsync(session, table, withValues: true, cancellationToken).ConfigureAwait(false);
-            var inserts = TableRows.GetInserts(table, SqlText.Quote(table.Name.Name), rows);
-            script.AppendJoin("", inserts.Select(insert => AsBytes($"{insert};\n")));
+            var rows = TableRows.StreamAsync(session, table, withValues: true, clause: "", cancellationToken);
+            await foreach (var batch in TableRows.BatchAsync(rows).ConfigureAwait(false))
+            {
+                foreach (var insert in TableRows.GetInserts(table, SqlText.Quote(table.Name.Name), batch))
+                {
+                    Write(script, AsBytes($"{insert};\n"));
+                }
+            }
         }
 
-        return script.Append("COMMIT;\n").ToString();
+        Write(script, "COMMIT;\n");
     }
 
-    private async Task<string> DumpAsync(string[] options, IEnumerable<string> tables, CancellationToken cancellationToken)
+    private async Task<string> DumpDefinitionsAsync(string[] options, CancellationToken cancellationToken) => Encoding.Latin1.GetString(
+        await _clients.RunOrThrowAsync(CreateDump(["--no-data", .. options], []), cancellationToken).ConfigureAwait(false));
+
+    private ClientCommand CreateDump(string[] options, IEnumerable<string> tables)
     {
         string[] arguments =
         [
             "--skip-comments", "--skip-lock-tables", "--skip-add-locks", "--skip-disable-keys", .. options,
             "--", server.Database, .. tables,
         ];
-        var command = new ClientCommand(server.Product.Dump, arguments);
-        var dump = await _clients.RunOrThrowAsync(command, cancellationToken).ConfigureAwait(false);
-        return Encoding.Latin1.GetString(dump);
+        return new ClientCommand(server.Product.Dump, arguments);
     }
 }

@@ -5,35 +5,38 @@ using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.MigrationFolders.Scripts;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.MariaDb.Scripts;
 
 /// <summary>The bytes of a migration, which the <c>mariadb</c> client runs.</summary>
 /// <param name="name">Name for messages.</param>
-/// <param name="content">The script.</param>
+/// <param name="content">The script, without the rows of a large file.</param>
+/// <param name="source">Has those rows.</param>
 /// <param name="directory">Where its relative paths start.</param>
-internal sealed partial class MigrationScript(string name, byte[] content, string directory)
+internal sealed partial class MigrationScript(string name, byte[] content, ScriptFile source, string directory)
 {
     private const string ExistingServerHint = "On an ExistingServer, a migration can change only its own database. "
         + "Set Superuser if it needs a DEFINER, or triggers and functions with the binary log.";
 
     private static readonly UTF8Encoding _strictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    public static MigrationScript FromText(string sql) => new("SQL", _strictUtf8.GetBytes(sql), AppContext.BaseDirectory);
+    public static MigrationScript FromText(string sql) =>
+        new("SQL", _strictUtf8.GetBytes(sql), ScriptFile.FromBytes([]), AppContext.BaseDirectory);
 
     public static MigrationScript FromFile(string path)
     {
-        // Latin-1 maps each byte to one character and back, whatever the real encoding is.
-        var text = Encoding.Latin1.GetString(ScriptEncoding.ReadFile(path));
-        var upPart = NameFile(path, () => MigrationFiles.RemoveDownPartOrThrow(text));
-        return new(path, Encoding.Latin1.GetBytes(upPart), Path.GetDirectoryName(path)!);
+        var file = ScriptEncoding.ReadFile(path);
+        var upPart = ScriptEncoding.NameFile(path, () => MigrationFiles.RemoveDownPartOrThrow(file.Text));
+        return new(path, Encoding.Latin1.GetBytes(upPart), file, Path.GetDirectoryName(path)!);
     }
 
     public static MigrationScript FromFolder(FolderMigration migration)
     {
         var path = migration.FilePath;
-        var parts = NameFile(path, migration.Read);
-        return new(path, Encoding.Latin1.GetBytes(ScriptEnding.Join(parts)), Path.GetDirectoryName(path)!)
+        var (file, parts) = ScriptEncoding.NameFile(path, () => migration.ReadAbridged(SqlDialect.Backticks));
+        return new(path, Encoding.Latin1.GetBytes(ScriptEnding.Join(parts)), file, Path.GetDirectoryName(path)!)
         {
             IsCommittedByTool = parts[^1].Transaction == ScriptTransaction.ByTool,
         };
@@ -76,15 +79,12 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
             ["--batch", "--show-warnings", .. sources, "--local-infile", .. delimiter, $"--database={server.Database}"])
         {
             OptionsPath = server.MigrationOptionsPath,
-            Input = ending.Input,
+            WriteInput = input => source.Write(Encoding.Latin1.GetString(ending.Input), input),
             WorkingDirectory = directory,
             Files = [.. includes.Select(file => file.Path)],
         };
         var result = await new ClientPrograms(server).RunAsync(command, cancellationToken).ConfigureAwait(false);
-        var data = includes.Where(file => !file.IsScript).Select(file => (Name: file.Path, Content: File.ReadAllBytes(file.Path)));
-        var invalidText = scripts.Concat(data).Select(script => ScriptEncoding.FindInvalidLine(script.Content) is { } line
-            ? $"{script.Name}, line {line} is the first that is not valid UTF-8. {ScriptEncoding.Remedy}"
-            : null);
+        var invalidText = DescribeInvalidLines(includes, server.Instance.Directories.Root);
         if (ending.ShowsOpenTransaction(result.Error))
         {
             throw new InvalidDataException($"{name} leaves a transaction open, so its changes would be rolled back. End it with COMMIT.");
@@ -106,22 +106,23 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
         }
     }
 
-    /// <summary>Puts the name of the file before a message that begins with a line number.</summary>
-    private static TResult NameFile<TResult>(string path, Func<TResult> read)
+    /// <summary>Searches what the client has read, including all rows.</summary>
+    private IEnumerable<string?> DescribeInvalidLines(IEnumerable<IncludedFile> includes, string scratchDirectory)
     {
-        try
+        using var whole = File.Create(Path.Combine(scratchDirectory, $"{Guid.NewGuid():N}.sql"), 4096, FileOptions.DeleteOnClose);
+        source.Write(Encoding.Latin1.GetString(content), whole);
+        whole.Position = 0;
+        yield return ScriptEncoding.DescribeInvalidLine(whole, name);
+        foreach (var file in includes)
         {
-            return read();
-        }
-        catch (InvalidDataException e)
-        {
-            throw new InvalidDataException($"{path}, {e.Message}", e);
+            using var included = File.OpenRead(file.Path);
+            yield return ScriptEncoding.DescribeInvalidLine(included, file.Path);
         }
     }
 
     /// <summary>Returns this script, followed by those that it includes.</summary>
     private List<(string Name, byte[] Content)> ReadScripts(IEnumerable<IncludedFile> includes) =>
-        [(name, content), .. includes.Where(file => file.IsScript).Select(file => (file.Path, File.ReadAllBytes(file.Path)))];
+        [(name, content), .. includes.Where(file => file.Script is not null).Select(file => (file.Path, file.Script!))];
 
     /// <summary>
     /// Tools such as goose and dbmate send a file as a whole, so their files have <c>BEGIN ... END</c> without <c>DELIMITER</c>. The client

@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
-using Armadillo.Testing.Kits;
+using System.Text.Unicode;
 using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MigrationFolders.Scripts;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.MariaDb.Scripts;
 
@@ -12,16 +14,36 @@ internal static partial class ScriptEncoding
     public const string Remedy = "Save the file as UTF-8, or name its encoding at the top, for example with 'SET NAMES latin1;'.";
 
     /// <summary>Removes a byte order mark, and converts UTF-16 and UTF-32, which the client cannot read. Other bytes stay.</summary>
-    public static byte[] ReadFile(string path)
+    public static ScriptFile ReadFile(string path)
     {
-        var file = File.ReadAllBytes(path);
-        if (HasWideMark(file))
+        var head = ReadHead(path);
+        if (HasWideMark(head) || head.StartsWith(Encoding.UTF8.Preamble))
         {
-            return Encoding.UTF8.GetBytes(TextFile.Read(path));
+            return NameFile(path, () => ScriptFile.Decode(path, SqlDialect.Backticks));
         }
 
-        ThrowIfWide(file, path);
-        return file.StartsWith(Encoding.UTF8.Preamble) ? file[Encoding.UTF8.Preamble.Length..] : file;
+        ThrowIfWide(head, path);
+        return NameFile(path, () => ScriptFile.Read(path, SqlDialect.Backticks));
+    }
+
+    /// <summary>Reads a file as the client does for <c>source</c>. Of UTF-16 and UTF-32, the bytes that prove it are enough.</summary>
+    public static byte[] ReadIncludedFile(string path)
+    {
+        var head = ReadHead(path);
+        return HasWideMark(head) ? head : Encoding.Latin1.GetBytes(NameFile(path, () => ScriptFile.Read(path, SqlDialect.Backticks)).Text);
+    }
+
+    /// <summary>Puts the name of the file before a message that begins with a line number.</summary>
+    public static TResult NameFile<TResult>(string path, Func<TResult> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (InvalidDataException e)
+        {
+            throw new InvalidDataException($"{path}, {e.Message}", e);
+        }
     }
 
     /// <summary>Refuses UTF-16 and UTF-32 in a file that is not converted. In both, its first character has a zero byte.</summary>
@@ -61,9 +83,30 @@ internal static partial class ScriptEncoding
         }
     }
 
-    /// <summary>Returns the first line that is not valid UTF-8; <see langword="null"/> when all are.</summary>
-    public static int? FindInvalidLine(byte[] script) =>
-        FindInvalidBytes(script).Select(offset => (int?)GetLine(script, offset)).FirstOrDefault();
+    /// <summary>Names the first line that is not valid UTF-8; <see langword="null"/> when all are.</summary>
+    public static string? DescribeInvalidLine(Stream content, string name)
+    {
+        var (bytes, characters) = (new byte[16 * 1024], new char[16 * 1024]);
+        var (line, pending) = (1L, 0);
+        int count;
+        do
+        {
+            count = content.Read(bytes.AsSpan(pending));
+            var part = bytes.AsSpan(0, pending + count);
+            var status = Utf8.ToUtf16(part, characters, out var valid, out _, replaceInvalidSequences: false, isFinalBlock: count == 0);
+            line += part[..valid].Count((byte)'\n');
+            if (status == OperationStatus.InvalidData)
+            {
+                return $"{name}, line {line} is the first that is not valid UTF-8. {Remedy}";
+            }
+
+            part[valid..].CopyTo(bytes);
+            pending = part.Length - valid;
+        }
+        while (count > 0);
+
+        return null;
+    }
 
     /// <summary>Returns the first warning in the output of the client which says that the server has replaced text.</summary>
     public static string? FindReplacement(byte[] output) =>
@@ -71,7 +114,13 @@ internal static partial class ScriptEncoding
 
     private static bool HasWideMark(byte[] file) => file is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, 0, 0xFE, 0xFF, ..];
 
-    private static int GetLine(byte[] script, int offset) => script.AsSpan(0, offset).Count((byte)'\n') + 1;
+    private static int GetLine(byte[] script, int offset) => ScriptFile.GetLine(Encoding.Latin1.GetString(script), offset);
+
+    private static byte[] ReadHead(string path)
+    {
+        using var file = new BinaryReader(File.OpenRead(path));
+        return file.ReadBytes(4);
+    }
 
     private static IEnumerable<int> FindInvalidBytes(byte[] script)
     {

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.MigrationFolders.Scripts;
 
 namespace Armadillo.Testing.MariaDb.Scripts;
 
@@ -25,7 +26,7 @@ internal sealed partial class ScriptEnding
 
         // The client reads nothing after its command "exit".
         var content = Exit().Match(code) is { Success: true } exit ? script.AsSpan(0, exit.Index) : script;
-        _lineCount = content.Count((byte)'\n') + 1;
+        _lineCount = ScriptFile.GetLine(Encoding.Latin1.GetString(content), content.Length);
 
         // Without autocommit, even a query after the last COMMIT opens a transaction. That is no mistake.
         var mayHaveChanges = Change().IsMatch(code, LastCommit().Match(code).Index);
@@ -33,7 +34,7 @@ internal sealed partial class ScriptEnding
         Input = [.. content, .. Encoding.ASCII.GetBytes($"\n{Send}\n{statement}{Send}\n")];
     }
 
-    /// <summary>What the client gets.</summary>
+    /// <summary>What the client gets, without the rows of a large file.</summary>
     public byte[] Input { get; }
 
     /// <summary>Joins the parts of a file. Each begins with a comment, so the end of the part before fits on that line.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.MariaDb.Scripts;
@@ -21,8 +22,9 @@ internal static partial class ScriptIncludes
                 var path = Path.GetFullPath(match.Groups["path"].Value.TrimEnd(';', ' ', '\t'), directory);
                 if (File.Exists(path) && !files.Exists(file => file.Path == path))
                 {
-                    files.Add(new IncludedFile(path, match.Groups["source"].Success));
-                    Add(files[^1].IsScript ? File.ReadAllText(path) : "");
+                    var content = match.Groups["source"].Success ? ScriptEncoding.ReadIncludedFile(path) : null;
+                    files.Add(new IncludedFile(path, content));
+                    Add(Encoding.UTF8.GetString(content ?? []).TrimStart('\uFEFF'));
                 }
             }
         }
@@ -35,4 +37,6 @@ internal static partial class ScriptIncludes
 }
 
 /// <summary>A file that a script reads: another script, or data.</summary>
-internal sealed record IncludedFile(string Path, bool IsScript);
+/// <param name="Path">Its full path.</param>
+/// <param name="Script">The script, without the rows of a large one; null for data.</param>
+internal sealed record IncludedFile(string Path, byte[]? Script);

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MigrationFolders.Scripts;
 
 namespace Armadillo.Testing.MariaDb.Scripts;
 
@@ -66,7 +67,7 @@ internal sealed partial class ScriptReach
 
         if (found is not null)
         {
-            var line = script.AsSpan(0, found.Index + found.Length).Count('\n') + 1;
+            var line = ScriptFile.GetLine(script, found.Index + found.Length);
             throw new InvalidDataException(
                 $"{name}, line {line}: '{found.Value.TrimStart(';').Trim()}' reaches outside of the migrated database, "
                 + "which is not allowed on an ExistingServer. Nothing of this migration was run.");

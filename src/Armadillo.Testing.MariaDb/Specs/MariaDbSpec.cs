@@ -1,3 +1,4 @@
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Baselines;
 using Armadillo.Testing.MariaDb.Clients;
@@ -21,9 +22,8 @@ namespace Armadillo.Testing.MariaDb;
 /// <item><description>Option files such as <c>my.cnf</c> are not read. The default character set is <c>utf8mb4</c>.</description></item>
 /// <item><description>The kit keeps the password out of command lines, logs and kept directories.</description></item>
 /// <item><description>Committed data survives a kill of the server, but not a power failure.</description></item>
-/// <item><description>Named time zones are loaded only with an <c>Image</c>, and only after the start, so <c>default_time_zone</c> must be
-/// an offset such as <c>+02:00</c>. With an installed server, use offsets, or add the output of <c>mariadb-tzinfo-to-sql</c> as a migration
-/// that begins with <c>USE mysql;</c>.</description></item>
+/// <item><description>Named time zones are loaded after the start, so <c>default_time_zone</c> must be an offset such as
+/// <c>+02:00</c>. An installed server needs <see cref="LoadTimeZones"/>.</description></item>
 /// </list>
 /// </remarks>
 public sealed record MariaDbSpec : ITopologySpec
@@ -183,6 +183,12 @@ public sealed record MariaDbSpec : ITopologySpec
     /// </summary>
     public bool KeepNewObjects { get; init => field = _assigned.Add(value); }
 
+    /// <summary>
+    /// Whether an installed server gets this machine's named time zones, such as <c>Europe/Berlin</c>. A server from an image always gets
+    /// those of the image. Default: false; true at level 2.
+    /// </summary>
+    public bool LoadTimeZones { get; init => field = _assigned.Add(value); }
+
     /// <summary>The time limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
@@ -206,9 +212,9 @@ public sealed record MariaDbSpec : ITopologySpec
         }
 
         var existing = CreateLeaseRequest();
-        SeedStep[] timeZones = existing is not null || Image is null
-            ? []
-            : [CreateStep("time zones", static (server, token) => new ClientPrograms(server).LoadTimeZonesAsync(token))];
+        SeedStep[] timeZones = existing is null && (Image is not null || LoadTimeZones)
+            ? [CreateStep("time zones", LoadTimeZonesAsync)]
+            : [];
         SeedStep[] database = existing is not null ? [] : [CreateStep(Database ?? DefaultName, CreateLaunch().CreateDatabaseAsync)];
         SeedStep[] checksum = existing is { Database: not null }
             ? [CreateStep("checksum", static (server, token) => new MainDatabase(server).RecordContentsAsync(token))]
@@ -269,7 +275,9 @@ public sealed record MariaDbSpec : ITopologySpec
         .WithBundleSection(
             "MariaDB queries", static server => server.Instance, static (server, token) => server.DescribeQueriesAsync(token));
 
-    static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<MariaDbSpec>("MariaDb");
+    static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services
+        .AddArmadilloSection<MariaDbSpec>("MariaDb")
+        .AddArmadilloDefault(level: 2, "MariaDb:LoadTimeZones", "true");
 
     private static MariaDbServer CreateServer(IServiceProvider services, Topology topology, MariaDbSpec spec)
     {
@@ -316,9 +324,15 @@ public sealed record MariaDbSpec : ITopologySpec
         }
     }
 
-    private Task CheckMigrationsAsync(ServerContext server, CancellationToken cancellationToken) =>
-        MigrationResult.ThrowIfTablesAreElsewhereAsync(
-            server, [.. Migrations.SelectMany(migration => migration.FindUsedDatabases())], cancellationToken);
+    private Task LoadTimeZonesAsync(ServerContext server, CancellationToken cancellationToken) =>
+        Image is null ? TimeZones.LoadAsync(server, cancellationToken) : new ClientPrograms(server).LoadTimeZonesAsync(cancellationToken);
+
+    private async Task CheckMigrationsAsync(ServerContext server, CancellationToken cancellationToken)
+    {
+        var used = Migrations.SelectMany(migration => migration.FindUsedDatabases());
+        var others = await MigrationResult.FindOtherDatabasesAsync(server, used, cancellationToken).ConfigureAwait(false);
+        new SharedDatabases(server).Save(others);
+    }
 
     private SeedStep CreateStep(string name, Func<ServerContext, CancellationToken, Task> runAsync) =>
         new(name, (instances, token) => runAsync(GetContext((Instance)instances[0]), token));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Armadillo.Testing.MariaDb.Connections;
 using MySqlConnector;
@@ -125,6 +126,19 @@ internal sealed class SqlSession : IAsyncDisposable
         while (await reader.NextResultAsync(cancellationToken).ConfigureAwait(false));
 
         return rows;
+    }
+
+    /// <summary>Returns the rows of one result as they arrive.</summary>
+    public async IAsyncEnumerable<T> StreamAsync<T>(
+        string sql, Func<MySqlDataReader, T> read, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var command = new MySqlCommand(sql, _connection);
+        var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        await using var disposesReader = reader.ConfigureAwait(false);
+        while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
+        {
+            yield return read(reader);
+        }
     }
 
     /// <summary>Ends another connection, which rolls back its transaction. It may have ended already.</summary>

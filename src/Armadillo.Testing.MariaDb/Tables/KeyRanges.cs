@@ -26,10 +26,10 @@ internal static class KeyRanges
 
         var columns = key.ConvertAll(column => SqlText.Quote(column.Name));
         var number = 0;
-        var rows = await session.QueryAsync(
+        var rows = await session.StreamAsync(
             $"SELECT {string.Join(", ", key.Select(SelectLiteral))} FROM {table.Name.Quoted} ORDER BY {string.Join(", ", columns)}",
             row => ++number % RowsPerRange == 0 ? Enumerable.Range(0, key.Count).Select(row.GetString).ToArray() : null,
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken).Where(bound => bound is not null).ToListAsync(cancellationToken).ConfigureAwait(false);
         var bounds = rows.OfType<string[]>().DistinctBy(bound => string.Join(',', bound)).ToList();
         var lower = bounds.Select(bound => Compare(columns, bound, ">", ">=")).Prepend("TRUE");
         var upper = bounds.Select(bound => Compare(columns, bound, "<", "<")).Append("TRUE");

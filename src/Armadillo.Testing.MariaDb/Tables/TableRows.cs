@@ -15,14 +15,37 @@ internal static class TableRows
 
     /// <summary>Returns the rows that a <c>WHERE</c> or <c>LIMIT</c> clause selects.</summary>
     public static Task<List<Row>> ReadAsync(
+        SqlSession session, Table table, bool withValues, string clause, CancellationToken cancellationToken) =>
+        StreamAsync(session, table, withValues, clause, cancellationToken).ToListAsync(cancellationToken).AsTask();
+
+    /// <summary>Returns the rows that a clause selects as they arrive.</summary>
+    public static IAsyncEnumerable<Row> StreamAsync(
         SqlSession session, Table table, bool withValues, string clause, CancellationToken cancellationToken)
     {
         var values = withValues ? table.Columns.Select(column => $", CAST({column.ExactValue} AS BINARY)") : [];
-        return session.QueryAsync(
+        return session.StreamAsync(
             $"SELECT {table.RowHash}{string.Concat(values)} FROM {table.AllRows} {clause}",
             static row => new Row(
                 row.GetString(0), [.. Enumerable.Range(1, row.FieldCount - 1).Select(column => row.GetValue(column) as byte[])]),
             cancellationToken);
+    }
+
+    /// <summary>Groups rows into lists that take little memory.</summary>
+    public static async IAsyncEnumerable<List<Row>> BatchAsync(IAsyncEnumerable<Row> rows)
+    {
+        var (batch, size) = (new List<Row>(), 0L);
+        await foreach (var row in rows.ConfigureAwait(false))
+        {
+            batch.Add(row);
+            size += row.EstimateMemory();
+            if (size > StatementLength)
+            {
+                yield return batch;
+                (batch, size) = ([], 0);
+            }
+        }
+
+        yield return batch;
     }
 
     /// <summary>Whether a table has a value that <see cref="GetInserts"/> would send in parts.</summary>
@@ -74,4 +97,10 @@ internal static class TableRows
 }
 
 /// <summary>A row: its <see cref="Table.RowHash"/>, and the bytes of its columns.</summary>
-internal sealed record Row(string Hash, byte[]?[] Values);
+internal sealed record Row(string Hash, byte[]?[] Values)
+{
+    private const long ObjectSize = 32;
+
+    public long EstimateMemory() =>
+        (3 * ObjectSize) + (Hash.Length * sizeof(char)) + Values.Sum(value => ObjectSize + (value?.Length ?? 0));
+}

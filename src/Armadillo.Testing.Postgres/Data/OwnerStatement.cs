@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.MigrationFolders.Scripts;
 using Armadillo.Testing.Postgres.Programs;
 
 namespace Armadillo.Testing.Postgres.Data;
@@ -33,7 +34,7 @@ internal sealed partial record OwnerStatement(string Script, int Line, string Cl
 
         var text = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(migration.ReadScript().Text));
         var included = migration.FilePath is { } path ? SqlFiles.FindWithDependencies([path], includesData: false).Skip(1) : [];
-        return [(migration.Name, text), .. included.Select(file => (file, File.ReadAllText(file)))];
+        return [(migration.Name, text), .. included.Select(file => (file, SqlFiles.ReadText(file)))];
     }
 
     private static IEnumerable<OwnerStatement> Parse(string script, string text)
@@ -43,7 +44,7 @@ internal sealed partial record OwnerStatement(string Script, int Line, string Cl
         var isFromDump = false;
         foreach (var (index, match) in matches.Index().Where(entry => entry.Item.Groups["role"].Success))
         {
-            line += text.AsSpan(position..match.Index).Count('\n');
+            line += ScriptFile.GetLine(text[position..match.Index], match.Index - position) - 1;
             position = match.Index;
             var role = Unquote(match.Groups["role"].Value);
             var name = match.Groups["name"].Success ? Unquote(match.Groups["name"].Value) : null;

@@ -76,7 +76,7 @@ internal static partial class ScriptRun
         {
             if (isCopy)
             {
-                await File.WriteAllBytesAsync(file, script.CreateCopy(), cancellationToken).ConfigureAwait(false);
+                script.WriteCopy(file);
             }
 
             // Scripts name files beside them, as in a container.

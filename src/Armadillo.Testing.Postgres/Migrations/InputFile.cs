@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using Armadillo.Testing.MigrationFolders.Scripts;
+using Armadillo.Testing.Postgres.Programs;
 
 namespace Armadillo.Testing.Postgres.Migrations;
 
@@ -8,8 +10,17 @@ internal sealed class InputFile
 {
     /// <param name="path">The file.</param>
     /// <param name="isMigration">Whether it is a migration, whatever its extension.</param>
-    public InputFile(string path, bool isMigration)
+    /// <param name="isData">Returns whether psql only copies it.</param>
+    public InputFile(string path, bool isMigration, Func<string, bool> isData)
     {
+        if (ScriptFile.IsLarge(path))
+        {
+            using var file = File.OpenRead(path);
+            Key = $"\uFFFD{Convert.ToHexStringLower(SHA256.HashData(file))}";
+            Text = !isMigration && isData(path) ? "" : SqlFiles.ReadText(path);
+            return;
+        }
+
         ReadOnlySpan<byte> bytes = File.ReadAllBytes(path);
 
         // psql skips the byte order mark of a script. In a file for \copy, it is data.

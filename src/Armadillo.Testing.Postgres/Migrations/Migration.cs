@@ -4,8 +4,10 @@ using System.Security.Cryptography;
 using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.MigrationFolders.Scripts;
 using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Postgres;
 
@@ -121,7 +123,9 @@ public sealed partial class Migration : IEquatable<Migration>
     internal static IReadOnlyList<string>? FindInputs(IReadOnlyList<Migration> migrations)
     {
         var paths = migrations.Select(migration => migration._path).OfType<string>().ToList();
-        var files = SqlFiles.FindWithDependencies(paths).Select(path => new InputFile(path, isMigration: paths.Contains(path))).ToList();
+        var scriptPaths = new Lazy<IReadOnlyList<string>>(() => SqlFiles.FindWithDependencies(paths, includesData: false));
+        var files = SqlFiles.FindWithDependencies(paths)
+            .Select(path => new InputFile(path, isMigration: paths.Contains(path), file => !scriptPaths.Value.Contains(file))).ToList();
         var statements = migrations.Where(migration => migration._path is null && migration.Code is null)
             .Select(migration => migration.Content).ToList();
         var scripts = migrations.Where(migration => migration.FolderMigration is not null)
@@ -150,10 +154,16 @@ public sealed partial class Migration : IEquatable<Migration>
     /// <exception cref="InvalidDataException">The script cannot run. The message begins with the line.</exception>
     internal PsqlScript ReadScript()
     {
-        var original = _path is null ? Encoding.UTF8.GetBytes(Content + "\n") : File.ReadAllBytes(_path);
-        var text = Encoding.Latin1.GetString(original);
-        var parts = FolderMigration?.Read() ?? [new ScriptPart(MigrationFiles.RemoveDownPartOrThrow(text), ScriptTransaction.None)];
-        return new PsqlScript(text, parts);
+        if (FolderMigration?.ReadAbridged(SqlDialect.DollarQuotes) is var (decoded, parts))
+        {
+            var stored = decoded.IsAbridged ? null : Encoding.Latin1.GetString(File.ReadAllBytes(_path!));
+            return new PsqlScript(decoded, stored ?? (decoded.IsVerbatim ? decoded.Text : ""), parts);
+        }
+
+        var file = _path is null
+            ? ScriptFile.FromBytes(Encoding.UTF8.GetBytes(Content + "\n"))
+            : ScriptFile.Read(_path, SqlDialect.DollarQuotes);
+        return new PsqlScript(file, file.Text, [new ScriptPart(MigrationFiles.RemoveDownPartOrThrow(file.Text), ScriptTransaction.None)]);
     }
 
     /// <summary>Runs the code.</summary>
@@ -188,8 +198,19 @@ public sealed partial class Migration : IEquatable<Migration>
     {
         try
         {
-            var problem = _path is null ? SqlScript.FindProblem(Content) : null;
-            return problem ?? SqlScript.FindProblem(Encoding.Latin1.GetBytes(ReadScript().Text));
+            if (_path is null)
+            {
+                return SqlScript.FindProblem(Content) ?? SqlScript.FindProblem(Encoding.Latin1.GetBytes(ReadScript().Text));
+            }
+
+            if (FolderMigration is null && SqlScript.FindFormatProblem(_path) is { } problem)
+            {
+                return problem;
+            }
+
+            var script = ReadScript();
+            return SqlScript.FindProblem(Encoding.Latin1.GetBytes(script.Text))
+                ?? (script.HasIncludes ? SqlScript.FindProblemOfIncludes(_path) : null);
         }
         catch (InvalidDataException e)
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.MigrationFolders.Scripts;
 
 namespace Armadillo.Testing.Postgres.Migrations;
 
@@ -18,15 +19,18 @@ internal sealed partial class PsqlScript
     /// <summary>After an error that the script has ignored, a bare COMMIT would roll back and report success.</summary>
     private const string Commit = "SELECT 1; COMMIT";
 
+    private readonly ScriptFile _file;
     private readonly string _original;
     private readonly bool _beginsTransaction;
     private readonly bool _commits;
     private readonly int _partCount;
 
-    /// <param name="original">The file as it is stored.</param>
+    /// <param name="file">Has the rows that the texts leave out.</param>
+    /// <param name="original">The file as it is stored; empty for a large one that psql cannot read itself.</param>
     /// <param name="parts">What runs of it.</param>
-    public PsqlScript(string original, IReadOnlyList<ScriptPart> parts)
+    public PsqlScript(ScriptFile file, string original, IReadOnlyList<ScriptPart> parts)
     {
+        _file = file;
         _original = original;
         _partCount = parts.Count;
         var text = new StringBuilder();
@@ -58,16 +62,22 @@ internal sealed partial class PsqlScript
     /// <summary>Whether psql can run the file itself.</summary>
     public bool IsOriginal => Text == _original;
 
+    public bool HasIncludes => Include().IsMatch(Text);
+
     /// <summary>Whether it reads files that the stored file does not name, because that is compressed or has placeholders.</summary>
     public bool HasHiddenIncludes => !IsOriginal && FindIncludes(Text).Except(FindIncludes(_original), StringComparer.Ordinal).Any();
 
-    /// <summary>What stands for it in a cache key.</summary>
+    /// <summary>What stands for it in a cache key, together with the key of its file.</summary>
     public string Key => Migration.Hash([Text, .. GetArguments("")]);
 
-    public PsqlScript WithoutTransaction() => new(_original, [new ScriptPart(Text, ScriptTransaction.None)]);
+    public PsqlScript WithoutTransaction() => new(_file, _original, [new ScriptPart(Text, ScriptTransaction.None)]);
 
-    /// <summary>Returns the content of a copy that runs in the directory of the original, where \ir would not look.</summary>
-    public byte[] CreateCopy() => Encoding.Latin1.GetBytes(RelativeInclude().Replace(Text, @"\i"));
+    /// <summary>Writes a copy that runs in the directory of the original, where \ir would not look.</summary>
+    public void WriteCopy(string path)
+    {
+        using var copy = File.Create(path);
+        _file.Write(RelativeInclude().Replace(Text, @"\i"), copy);
+    }
 
     /// <summary>Returns the arguments with which psql runs the script from a file. They share one session.</summary>
     public string[] GetArguments(string path)

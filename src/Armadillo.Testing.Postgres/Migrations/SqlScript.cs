@@ -2,6 +2,9 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
+using Armadillo.Testing.MigrationFolders.Scripts;
+using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Postgres.Migrations;
 
@@ -28,7 +31,8 @@ internal static class SqlScript
         // psql drops the rest of such a line without a message.
         var zero = script is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] ? 0 : script.IndexOf((byte)0);
         return zero < 0 ? null : Describe(
-            script[..zero].Count((byte)'\n'), "psql cannot read UTF-16, UTF-32 or other text with zero bytes. Save the file as UTF-8.");
+            ScriptFile.GetLine(Encoding.Latin1.GetString(script), zero) - 1,
+            "psql cannot read UTF-16, UTF-32 or other text with zero bytes. Save the file as UTF-8.");
     }
 
     /// <summary>Returns the line and the reason why SQL from code cannot be written as UTF-8 for psql; null when it can.</summary>
@@ -39,6 +43,32 @@ internal static class SqlScript
         var position = isValid ? sql.IndexOf('\0', StringComparison.Ordinal) : validLength;
         return position < 0 ? null : Describe(
             sql.AsSpan(0, position).Count('\n'), "the text has a zero character or half of a surrogate pair, which SQL cannot contain.");
+    }
+
+    /// <summary>Recognizes a file that is no SQL text by its first bytes, before the rest is read.</summary>
+    public static string? FindFormatProblem(string path)
+    {
+        using var file = File.OpenRead(path);
+        Span<byte> head = stackalloc byte[8];
+        return FindProblem(head[..file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false)]);
+    }
+
+    /// <summary>Returns the file and the line of a statement that is too long, among the scripts that a file includes.</summary>
+    public static string? FindProblemOfIncludes(string path)
+    {
+        foreach (var included in SqlFiles.FindWithDependencies([path], includesData: false).Skip(1).Where(ScriptFile.IsLarge))
+        {
+            try
+            {
+                _ = ScriptFile.Read(included, SqlDialect.DollarQuotes);
+            }
+            catch (InvalidDataException e)
+            {
+                return $"{included}, {e.Message}";
+            }
+        }
+
+        return null;
     }
 
     private static string Describe(int linesBefore, string problem) =>

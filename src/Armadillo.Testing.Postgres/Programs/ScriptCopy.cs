@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.MigrationFolders.Scripts;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Postgres.Programs;
 
@@ -52,14 +54,14 @@ internal sealed partial class ScriptCopy
             if (withFiles)
             {
                 File.Copy(file, copy);
-                await RewritePathsAsync(copy, cancellationToken).ConfigureAwait(false);
+                await RewritePathsAsync(file, copy, cancellationToken).ConfigureAwait(false);
                 MakeAccessible(copy);
             }
         }
     }
 
     /// <summary>The commands of psql may name files by their full paths. All other bytes stay as they are, in any encoding.</summary>
-    private async Task RewritePathsAsync(string copy, CancellationToken cancellationToken)
+    private async Task RewritePathsAsync(string original, string copy, CancellationToken cancellationToken)
     {
         if (!Path.GetExtension(copy).Equals(".sql", StringComparison.OrdinalIgnoreCase))
         {
@@ -70,11 +72,14 @@ internal sealed partial class ScriptCopy
         var copies = _files.SelectMany(file => new[] { file, file.Replace(Path.DirectorySeparatorChar, '/') }).Distinct()
             .ToDictionary(AsLatin1, file => AsLatin1(GetServerPath(file)), StringComparer.Ordinal);
         var anyPath = string.Join('|', copies.Keys.OrderByDescending(path => path.Length).Select(Regex.Escape));
-        var text = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(copy, cancellationToken).ConfigureAwait(false));
+        var script = ScriptFile.Read(original, SqlDialect.DollarQuotes);
+        var text = script.Text;
         var rewrittenText = FileCommand().Replace(text, command => Regex.Replace(command.Value, anyPath, path => copies[path.Value]));
         if (rewrittenText != text)
         {
-            await File.WriteAllBytesAsync(copy, Encoding.Latin1.GetBytes(rewrittenText), cancellationToken).ConfigureAwait(false);
+            using var target = File.Create(copy);
+            script.Write(rewrittenText, target);
+            await target.FlushAsync(cancellationToken).ConfigureAwait(false);
         }
 
         static string AsLatin1(string path) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(path));

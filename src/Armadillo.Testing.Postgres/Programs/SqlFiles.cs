@@ -1,4 +1,7 @@
+using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.MigrationFolders.Scripts;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Postgres.Programs;
 
@@ -23,7 +26,7 @@ internal static partial class SqlFiles
         {
             // \ir starts at the directory of the script, \i at that of the migration.
             string[] startDirectories = [Path.GetDirectoryName(script)!, .. directories, workingDirectory ?? AppContext.BaseDirectory];
-            var commands = IncludeCommand().Matches(File.ReadAllText(script));
+            var commands = IncludeCommand().Matches(ReadText(script));
             foreach (var match in commands.Where(command => includesData || !command.Groups["data"].Success))
             {
                 foreach (var file in startDirectories.Select(directory => Path.GetFullPath(match.Groups["file"].Value, directory)).Where(File.Exists).Where(knownFiles.Add))
@@ -38,6 +41,25 @@ internal static partial class SqlFiles
         }
 
         return files;
+    }
+
+    /// <summary>Returns a script as UTF-8, without the rows of a large one. It is only good for finding statements.</summary>
+    public static string ReadText(string path)
+    {
+        if (!ScriptFile.IsLarge(path))
+        {
+            return File.ReadAllText(path);
+        }
+
+        try
+        {
+            return Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(ScriptFile.Decode(path, SqlDialect.DollarQuotes).Text));
+        }
+        catch (InvalidDataException)
+        {
+            // The file is refused if it is to run.
+            return "";
+        }
     }
 
     [GeneratedRegex(@"^\s*\\(?:ir|i|include_relative|include|(?<data>copy\s.{1,500}?\sfrom))\s+(?:'(?<file>[^']+)'|(?<file>[^'\s;]+))", RegexOptions.Multiline | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]

@@ -1,8 +1,10 @@
 using System.ComponentModel;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MigrationFolders.Reading;
+using Armadillo.Testing.MigrationFolders.Scripts;
 using Armadillo.Testing.MigrationFolders.Tools;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.MigrationFolders;
 
@@ -51,18 +53,17 @@ public sealed class FolderMigration
     /// <summary>Reads the file, and returns what its tool runs of it: without down sections, and with the values of placeholders.</summary>
     /// <exception cref="InvalidDataException">The file cannot run. The message begins with the line, as in "line 3: ".</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public IReadOnlyList<ScriptPart> Read()
+    public IReadOnlyList<ScriptPart> Read() => ApplyRules(FolderScript.ReadWhole(_path));
+
+    /// <summary>Does what <see cref="Read"/> does, but leaves the rows of a large file on disk.</summary>
+    /// <param name="dialect">The dialect of the server.</param>
+    /// <returns>The parts, and the file that writes them with their rows.</returns>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public (ScriptFile File, IReadOnlyList<ScriptPart> Parts) ReadAbridged(SqlDialect dialect)
     {
-        var rules = KnownTools.Get(_settings.Tool);
-        var text = ScriptText.Read(_path);
-
-        // A folder may borrow the names of one tool and the markers of another.
-        if (!rules.HasSections && !_settings.IsToolNamed)
-        {
-            text = DownSections.RemoveAny(text);
-        }
-
-        return rules.Read(new ScriptSource(text, _settings, Folder.Call));
+        ArgumentNullException.ThrowIfNull(dialect);
+        var file = FolderScript.Read(_path, dialect, _settings.Tool);
+        return (file, ApplyRules(file.Text));
     }
 
     /// <summary>Writes a warning about how the file runs to the event log and to the console.</summary>
@@ -73,5 +74,18 @@ public sealed class FolderMigration
         ArgumentNullException.ThrowIfNull(server);
         server.Parts.Note($"Warning: {RelativePath} {text}");
         ConsoleLine.WriteAlways($"[{server.Name}] warning: in '{Folder.Call.Path}', {RelativePath} {text}");
+    }
+
+    private IReadOnlyList<ScriptPart> ApplyRules(string text)
+    {
+        var rules = KnownTools.Get(_settings.Tool);
+
+        // A folder may borrow the names of one tool and the markers of another.
+        if (!rules.HasSections && !_settings.IsToolNamed)
+        {
+            text = DownSections.RemoveAny(text);
+        }
+
+        return rules.Read(new ScriptSource(text, _settings, Folder.Call));
     }
 }

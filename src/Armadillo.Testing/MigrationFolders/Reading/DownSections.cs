@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.MigrationFolders.Scripts;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MigrationFolders.Reading;
@@ -148,7 +149,7 @@ internal static partial class DownSections
     private static int FindIndex(Regex regex, string text, int start) =>
         regex.Match(text, start) is { Success: true } match ? match.Index : text.Length;
 
-    private static int GetLineNumber(string text, Match line) => text.AsSpan(0, line.Index).Count('\n') + 1;
+    private static int GetLineNumber(string text, Match line) => ScriptFile.GetLine(text, line.Index);
 
     private static bool Contains(Range range, int index) => range.Start.Value < index && index < range.End.Value;
 

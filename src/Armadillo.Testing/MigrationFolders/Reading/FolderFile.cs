@@ -32,7 +32,7 @@ internal sealed class FolderFile(string fullPath, string relativePath)
     {
         try
         {
-            return ScriptText.Read(fullPath);
+            return FolderScript.Read(fullPath, dialect: null, tool: null).Text;
         }
         catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
         {

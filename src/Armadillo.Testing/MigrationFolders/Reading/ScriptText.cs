@@ -1,7 +1,5 @@
-using System.IO.Compression;
-using System.Text;
 using System.Text.RegularExpressions;
-using Armadillo.Testing.Kits;
+using Armadillo.Testing.MigrationFolders.Scripts;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MigrationFolders.Reading;
@@ -13,29 +11,8 @@ internal static partial class ScriptText
     public const RegexOptions MarkerOptions =
         RegexOptions.IgnoreCase | RegexOptions.Multiline | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
 
-    /// <summary>Reads a file without its compression and byte order mark. UTF-16 and UTF-32 become UTF-8.</summary>
-    /// <exception cref="InvalidDataException">The file cannot be decoded.</exception>
-    public static string Read(string path)
-    {
-        var bytes = path.EndsWith(".gz", StringComparison.OrdinalIgnoreCase) ? Decompress(path) : File.ReadAllBytes(path);
-        if (bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, ..] or [_, 0, ..])
-        {
-            if (TextFile.FindProblem(bytes, out var decoded) is var (line, problem))
-            {
-                throw new InvalidDataException($"line {line}: {problem}");
-            }
-
-            bytes = Encoding.UTF8.GetBytes(decoded);
-        }
-
-        var text = Encoding.Latin1.GetString(bytes.AsSpan(bytes.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0));
-
-        // To some clients, a file with only carriage returns is one line, and its first comment would hide all of it.
-        return text.Contains('\n', StringComparison.Ordinal) ? text : text.Replace('\r', '\n');
-    }
-
     /// <summary>Removes everything but the line breaks, so that errors still name the right line.</summary>
-    public static string Blank(string text) => LineContent().Replace(text, "");
+    public static string Blank(string text) => LineContent().Replace(text, line => Omission.KeepLines(line.Value));
 
     /// <summary>Returns the position of the first character that is neither white space nor in a comment, or the length.</summary>
     public static int FindCode(string text, int position = 0)
@@ -84,32 +61,7 @@ internal static partial class ScriptText
     }
 
     public static InvalidDataException CreateProblem(string text, int position, string problem) =>
-        new($"line {text.AsSpan(0, position).Count('\n') + 1}: {problem}");
-
-    private static byte[] Decompress(string path)
-    {
-        using var compressed = new GZipStream(File.OpenRead(path), CompressionMode.Decompress);
-        using var content = new MemoryStream();
-        try
-        {
-            compressed.CopyTo(content);
-        }
-        catch (InvalidDataException e)
-        {
-            throw new InvalidDataException("line 1: the file is not compressed with gzip, or it is damaged.", e);
-        }
-
-        // GZipStream reports nothing when a file is cut off. A complete file ends with the size of its last member.
-        using var file = new BinaryReader(File.OpenRead(path));
-        const int SizeLength = sizeof(uint);
-        file.BaseStream.Position = Math.Max(0, file.BaseStream.Length - SizeLength);
-        if (file.BaseStream.Length < SizeLength || file.ReadUInt32() > content.Length)
-        {
-            throw new InvalidDataException("line 1: the compressed file is incomplete.");
-        }
-
-        return content.ToArray();
-    }
+        new($"line {ScriptFile.GetLine(text, position)}: {problem}");
 
     /// <summary>A line up to its line feed, or up to a carriage return that stands alone.</summary>
     [GeneratedRegex(@"[^\r\n]*\r(?=\n)|[^\r\n]+")]

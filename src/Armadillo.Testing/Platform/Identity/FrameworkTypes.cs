@@ -4,6 +4,8 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 
@@ -14,6 +16,9 @@ namespace Armadillo.Testing.Identity;
 /// </summary>
 internal static class FrameworkTypes
 {
+    /// <summary>A longer string or byte array is represented by its hash.</summary>
+    private const int MaxCopiedLength = 64 * 1024;
+
     /// <summary>Enumerating one of these shows all of its content and runs no other code.</summary>
     private static readonly string[] _collectionNamespaces =
     [
@@ -37,10 +42,12 @@ internal static class FrameworkTypes
     /// <summary>Returns the content of a value without loss and in no culture's format; null when it is not such a simple value.</summary>
     public static string? FormatSimpleValue(object value) => value switch
     {
+        string { Length: > MaxCopiedLength } text => Hash(MemoryMarshal.AsBytes(text.AsSpan())),
         string text => text,
         nint or nuint => null,
         Enum number => number.ToString("D"),
         _ when value.GetType().IsPrimitive => Convert.ToString(value, CultureInfo.InvariantCulture),
+        byte[] { Length: > MaxCopiedLength } bytes => Hash(bytes),
         byte[] bytes => Convert.ToBase64String(bytes),
         Type type => GetName(type),
         _ => FormatKnownClass(value),
@@ -65,6 +72,8 @@ internal static class FrameworkTypes
     /// <summary>Returns whether a type or one of its base classes has instance fields.</summary>
     public static bool HasFields(Type? type) => type is not null
         && (type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).Length > 0 || HasFields(type.BaseType));
+
+    private static string Hash(ReadOnlySpan<byte> content) => $"\0SHA-256\0{Convert.ToHexString(SHA256.HashData(content))}";
 
     /// <summary>The compiler emits such a type into each assembly that writes <c>[a, b]</c> for an interface.</summary>
     private static bool IsCollectionExpression(Type type) => type.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal);

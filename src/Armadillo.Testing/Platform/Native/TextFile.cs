@@ -85,17 +85,9 @@ public static class TextFile
     /// <param name="text">The text; with U+FFFD for invalid bytes if there is a problem.</param>
     internal static (int Line, string Problem)? FindProblem(ReadOnlySpan<byte> content, out string text)
     {
-        Encoding encoding = _utf8;
-        foreach (var candidate in _encodings)
-        {
-            if (content.StartsWith(candidate.Preamble))
-            {
-                encoding = candidate;
-                content = content[candidate.Preamble.Length..];
-                break;
-            }
-        }
-
+        var marked = FindMarkedEncoding(content);
+        var encoding = marked ?? _utf8;
+        content = content[(marked?.Preamble.Length ?? 0)..];
         int? invalidLine = null;
         try
         {
@@ -126,6 +118,20 @@ public static class TextFile
         }
 
         return (line, $"the text is not valid {encoding.WebName.ToUpperInvariant()}, which its byte order mark announces. {Fix}");
+    }
+
+    /// <summary>Returns the strict encoding that a byte order mark announces; null without a mark.</summary>
+    internal static Encoding? FindMarkedEncoding(ReadOnlySpan<byte> content)
+    {
+        foreach (var candidate in _encodings)
+        {
+            if (content.StartsWith(candidate.Preamble))
+            {
+                return candidate;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Replaces what is not ASCII in comments with spaces.</summary>

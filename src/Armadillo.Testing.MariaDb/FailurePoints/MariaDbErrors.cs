@@ -23,8 +23,7 @@ public static class MariaDbErrors
         new MariaDbError("deadlock", 1213, "40001", static _ => "Deadlock found when trying to get lock; try restarting transaction"));
 
     /// <summary>1205, <c>ER_LOCK_WAIT_TIMEOUT</c>. The transaction goes on, as it does without <c>innodb_rollback_on_timeout</c>.</summary>
-    public static Fail LockWaitTimeout { get; } = Fail.With(
-        new MariaDbError("lock wait timeout", 1205, "HY000", static _ => "Lock wait timeout exceeded; try restarting transaction"));
+    public static Fail LockWaitTimeout { get; } = Fail.With(LockTimeoutQuestion.Error);
 
     /// <summary>1290, <c>ER_OPTION_PREVENTS_STATEMENT</c>, as on a server with <c>read_only</c>. Writes and their commits get it.</summary>
     /// <remarks>Outside of a transaction, a routine runs in a session that really is read-only, so the server decides.</remarks>
@@ -37,6 +36,12 @@ public static class MariaDbErrors
         {
             RefusedRoles = StatementRoles.Login,
         });
+
+    /// <summary>
+    /// 1040 in place of the greeting, as when even the connection that is reserved for an administrator is taken. Select
+    /// <see cref="Requests.Login"/> on the server's instance.
+    /// </summary>
+    public static Fail TooManyConnectionsAtGreeting { get; } = Fail.With(new RefusedGreeting());
 
     /// <summary>1045, <c>ER_ACCESS_DENIED_ERROR</c>. Only a <see cref="Requests.Login"/> gets it.</summary>
     public static Fail WrongPassword { get; } =

@@ -59,7 +59,7 @@ internal sealed partial class MariaDbError(string name, int number, string sqlSt
 
     public override ErrorInjection Inject(ErrorSite site)
     {
-        byte[] error = [0xFF, (byte)number, (byte)(number >> 8), .. Encoding.UTF8.GetBytes($"#{sqlState}{getMessage(site)}")];
+        var error = Compose(site);
         if (site.Statement.Roles == StatementRoles.Login)
         {
             // The server gets the login too, because it blocks a host that breaks off too many handshakes.
@@ -74,6 +74,15 @@ internal sealed partial class MariaDbError(string name, int number, string sqlSt
         var rollsBack = !EndsConnection && (RollsBackTransaction || site.Statement.Operation == StatementOperation.Commit);
         return MariaDbInjection.Create(site, error, rollsBack, EndsConnection);
     }
+
+    public override ServerError? AfterRows(int count) =>
+        AffectsReads && RefusedRoles == StatementRoles.None ? new LateError(this, count) : null;
+
+    public ErrorInjection InjectAfterRows(ErrorSite site, int count) =>
+        MariaDbInjection.CreateAfterRows(site, count, Compose(site), RollsBackTransaction, EndsConnection);
+
+    private byte[] Compose(ErrorSite site) =>
+        [0xFF, (byte)number, (byte)(number >> 8), .. Encoding.UTF8.GetBytes($"#{sqlState}{getMessage(site)}")];
 
     [GeneratedRegex(
         @"^(?>\s|/\*.*?\*/|--.*?\n)*(?:REPLACE|(?:INSERT|UPDATE)\s+IGNORE"

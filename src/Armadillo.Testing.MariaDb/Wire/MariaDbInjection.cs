@@ -12,6 +12,7 @@ internal sealed class MariaDbInjection : PacketInjection
 {
     private const byte Execute = 0x17;
     private const byte ResetStatement = 0x1A;
+    private const byte CursorFlags = 0x07;
 
     private readonly MariaDbReader _reader;
     private readonly byte[] _error;
@@ -24,6 +25,9 @@ internal sealed class MariaDbInjection : PacketInjection
     private MariaDbInjection(byte[] substitute, MariaDbReader reader, byte[] error, bool rollsBack)
         : base(substitute) => (_reader, _error, _rollsBack) = (reader, error, rollsBack);
 
+    /// <summary>Null when the error replaces the whole statement.</summary>
+    private ResultCut? Cut { get; init; }
+
     /// <param name="site">The statement.</param>
     /// <param name="error">The payload of the error that the client gets.</param>
     /// <param name="rollsBack">Whether the error rolls back the whole transaction.</param>
@@ -33,7 +37,9 @@ internal sealed class MariaDbInjection : PacketInjection
         var reader = (MariaDbReader)site.Reader;
         var command = site.Bytes.Span[PacketScanner.HeaderLength];
         var body = site.Bytes.Span[(PacketScanner.HeaderLength + 1)..];
-        var substitute = command == Query ? ReplaceStatement(body, reader, site.Indexes[0]) : ComposeQuery(Signal, reader);
+        var substitute = command == Query
+            ? RewriteQuery(body, reader, sql => SqlRewriting.ReplaceStatement(sql, SqlDialect.Backticks, site.Indexes[0], Signal))
+            : ComposeQuery(Signal, reader);
         var injection = new MariaDbInjection(substitute, reader, error, rollsBack)
         {
             HoldsLaterRequests = true,
@@ -46,25 +52,56 @@ internal sealed class MariaDbInjection : PacketInjection
             injection._followUps.Enqueue(PacketScanner.Compose(sequenceNumber: 0, [ResetStatement, .. body[..sizeof(uint)]]));
         }
 
-        if (rollsBack)
+        injection.AddRollback();
+        return injection;
+    }
+
+    /// <summary>Lets the statement run, and puts the error in place of what follows its first rows.</summary>
+    public static MariaDbInjection CreateAfterRows(ErrorSite site, int rowCount, byte[] error, bool rollsBack, bool endsConnection)
+    {
+        var reader = (MariaDbReader)site.Reader;
+        var command = site.Bytes.Span[PacketScanner.HeaderLength];
+        var body = site.Bytes.Span[(PacketScanner.HeaderLength + 1)..];
+        if (command == Execute && (body[sizeof(uint)] & CursorFlags) != 0)
         {
-            // The setting completion_type could make a plain rollback begin a transaction, or close the connection.
-            injection._followUps.Enqueue(ComposeQuery("ROLLBACK AND NO CHAIN NO RELEASE", reader));
+            throw new NotSupportedException("its client fetches the rows through a cursor");
         }
 
+        var index = site.Indexes[0];
+        var isLast = command != Query || (site.Request.NewStatements.Count == 1 && !reader.AllowsBatches);
+        var substitute = isLast
+            ? reader.Amend(site.Request, site.Bytes.ToArray())
+            : RewriteQuery(body, reader, sql => SqlRewriting.SurroundStatement(sql, SqlDialect.Backticks, index, [], [Signal]));
+        var injection = new MariaDbInjection(substitute, reader, error, rollsBack)
+        {
+            HoldsLaterRequests = true,
+            EndsConnection = endsConnection,
+            Cut = new ResultCut(new ResultParts(reader.SendsEof), index, rowCount, isLast),
+        };
+        injection.AddRollback();
         return injection;
     }
 
     protected override bool Forward(ReadOnlySpan<byte> packet, IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
     {
-        if (_sequenceNumber is null && !IsSignal)
+        if (_sequenceNumber is null)
         {
-            toClient.Write(packet);
-            return IsError;
+            var isLast = Cut?.Read(Scanner) ?? IsError;
+            var isHidden = Cut is null ? IsSignal : Cut.SequenceNumber is not null;
+            if (!isHidden)
+            {
+                toClient.Write(packet);
+                return isLast;
+            }
+
+            if (!isLast)
+            {
+                return false;
+            }
         }
 
         var isResponseToRollback = _sequenceNumber is not null && _rollsBack && _followUps.Count == 0;
-        _sequenceNumber ??= Scanner.SequenceNumber;
+        _sequenceNumber ??= Cut?.SequenceNumber ?? Scanner.SequenceNumber;
         if (_followUps.TryDequeue(out var followUp))
         {
             toServer.Write(followUp);
@@ -86,7 +123,7 @@ internal sealed class MariaDbInjection : PacketInjection
         return true;
     }
 
-    private static byte[] ReplaceStatement(ReadOnlySpan<byte> body, MariaDbReader reader, int index)
+    private static byte[] RewriteQuery(ReadOnlySpan<byte> body, MariaDbReader reader, Func<ReadOnlySpan<byte>, byte[]> rewrite)
     {
         var sql = body;
         if (!reader.TrySkipAttributes(ref sql))
@@ -94,7 +131,15 @@ internal sealed class MariaDbInjection : PacketInjection
             throw new NotSupportedException("it has query attributes that are no strings");
         }
 
-        var replaced = SqlRewriting.ReplaceStatement(sql, SqlDialect.Backticks, index, Signal);
-        return PacketScanner.Compose(sequenceNumber: 0, [Query, .. body[..^sql.Length], .. replaced]);
+        return PacketScanner.Compose(sequenceNumber: 0, [Query, .. body[..^sql.Length], .. rewrite(sql)]);
+    }
+
+    private void AddRollback()
+    {
+        if (_rollsBack)
+        {
+            // The setting completion_type could make a plain rollback begin a transaction, or close the connection.
+            _followUps.Enqueue(ComposeQuery("ROLLBACK AND NO CHAIN NO RELEASE", _reader));
+        }
     }
 }

@@ -39,4 +39,8 @@ public sealed class MariaDbProtocol : ICancellingProtocol
         reader is MariaDbReader own && waiting is MariaDbReader { SessionId: { } session } && QueryKills.FindSession(request) == session
             ? ErrorInjection.CreateImmediate(PacketInjection.ComposeQuery("DO 0", own), response: default, endsConnection: false)
             : null;
+
+    /// <inheritdoc/>
+    ErrorInjection? ICancellingProtocol.AskForLockTimeout(ErrorSite site, Action<TimeSpan, ServerError> limit) =>
+        LockTimeoutQuestion.TryCreate(site, limit);
 }

@@ -13,6 +13,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
 {
     private const uint CompressionCapabilities = 0x20 | 0x4000000;
     private const uint TlsCapability = 0x800;
+    private const uint MultipleStatementsCapability = 0x10000;
     private const uint NoEofCapability = 0x1000000;
     private const uint QueryAttributesCapability = 0x8000000;
 
@@ -39,6 +40,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     private uint? _capabilities;
     private uint _lastPrepared;
     private bool _hasWithheldTypes;
+    private bool _isGreetingTaken;
     private Part _part;
     private long _remainingDefinitions;
 
@@ -69,7 +71,9 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
 
     public bool HasQueryAttributes => (_capabilities & QueryAttributesCapability) != 0;
 
-    private bool SendsEof => (_capabilities & NoEofCapability) == 0;
+    public bool AllowsBatches => (_capabilities & MultipleStatementsCapability) != 0;
+
+    public bool SendsEof => (_capabilities & NoEofCapability) == 0;
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
@@ -118,6 +122,17 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
         }
 
         return null;
+    }
+
+    public IReadOnlyList<ProtocolRequest> TakeEvents()
+    {
+        if (_part != Part.Greeting || _isGreetingTaken)
+        {
+            return [];
+        }
+
+        _isGreetingTaken = true;
+        return [ProtocolRequest.CreatePassing("connect", StatementRoles.Authentication, subject: "")];
     }
 
     public byte[] Amend(ProtocolRequest request, byte[] bytes)

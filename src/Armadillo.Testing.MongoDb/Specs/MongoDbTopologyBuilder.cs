@@ -61,7 +61,7 @@ internal static class MongoDbTopologyBuilder
             Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
             InstallationAdvice = spec is { Image: null, Executable: null } ? MongoDbProduct.Product.Advice : null,
             Scheme = "mongodb",
-            CreateProtocol = static () => new MongoProtocol(),
+            CreateProtocol = () => new MongoProtocol { AddsErrorLabels = spec.AddErrorLabels },
             Arguments = plan => GetArguments(spec, plan.Self),
             Environment = _ => spec.Image is null ? [] : _imageEnvironment,
             Access = plan => GetAccess(spec, plan),

@@ -23,8 +23,7 @@ public static class PostgresErrors
     public static Fail SerializationFailure { get; } = Fail.With(new PostgresError("serialization failure", "40001", DescribeConflict));
 
     /// <summary>55P03, <c>lock_not_available</c>, as after <c>lock_timeout</c>.</summary>
-    public static Fail LockTimeout { get; } =
-        Fail.With(new PostgresError("lock timeout", "55P03", static _ => "canceling statement due to lock timeout"));
+    public static Fail LockTimeout { get; } = Fail.With(LockTimeoutQuestion.Error);
 
     /// <summary>57014, <c>query_canceled</c>, as after <c>statement_timeout</c>. It comes at once, and never at a commit.</summary>
     public static Fail StatementTimeout { get; } = Fail.With(

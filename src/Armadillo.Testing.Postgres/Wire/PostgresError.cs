@@ -32,9 +32,13 @@ internal sealed partial class PostgresError(string name, string sqlState, Func<R
     public bool IsReadOnly { get; init; }
 
     /// <summary>The server has these only as the last message of a connection: shutdowns, and timeouts of whole sessions.</summary>
-    private bool IsFatal => sqlState is "57P01" or "57P02" or "57P03" or "57P04" or "57P05" or "25P03" or "25P04" or "53300";
+    public bool IsFatal => sqlState is "57P01" or "57P02" or "57P03" or "57P04" or "57P05" or "25P03" or "25P04" or "53300";
 
     public override bool BelongsTo(IWireProtocol? protocol) => protocol is PostgresProtocol;
+
+    /// <summary>A read-only session refuses a statement before it runs, and a write ends before it returns its first row.</summary>
+    public override ServerError? AfterRows(int count) =>
+        AffectsReads && RefusedRoles == StatementRoles.None ? new LateError(this, count) : null;
 
     public override string? FindReasonToIgnore(ErrorSite site)
     {
@@ -85,7 +89,7 @@ internal sealed partial class PostgresError(string name, string sqlState, Func<R
     /// <param name="statement">The statement.</param>
     /// <param name="severity">The severity.</param>
     /// <param name="origin">The fields of the server's error that this one replaces.</param>
-    private byte[] Compose(RequestStatement statement, string severity, ReadOnlySpan<byte> origin)
+    internal byte[] Compose(RequestStatement statement, string severity, ReadOnlySpan<byte> origin)
     {
         (char Type, string? Value)[] fields =
         [

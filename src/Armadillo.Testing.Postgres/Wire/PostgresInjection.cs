@@ -95,7 +95,7 @@ internal sealed class PostgresInjection : MessageInjection
         + $"RAISE SQLSTATE '{InvalidCursorName}' USING MESSAGE = '{Marker}', SCHEMA = s, TABLE = t; END $$";
 
     /// <summary>Returns the Query or Execute that runs a text.</summary>
-    private static Range FindMessage(ReadOnlySpan<byte> request, int textIndex)
+    internal static Range FindMessage(ReadOnlySpan<byte> request, int textIndex)
     {
         var start = 0;
         while (start < request.Length)

@@ -43,4 +43,8 @@ public sealed class PostgresProtocol : ICancellingProtocol
         reader is PostgresReader own && waiting is PostgresReader other && own.Cancels(other)
             ? ErrorInjection.CreateImmediate(substitute: default, response: default, endsConnection: true)
             : null;
+
+    /// <inheritdoc/>
+    ErrorInjection? ICancellingProtocol.AskForLockTimeout(ErrorSite site, Action<TimeSpan, ServerError> limit) =>
+        LockTimeoutQuestion.TryCreate(site, limit);
 }

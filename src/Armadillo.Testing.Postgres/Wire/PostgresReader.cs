@@ -63,6 +63,9 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
     /// <summary>What the last response has said: I outside of a transaction, T inside, and E inside one that has failed.</summary>
     public char TransactionStatus { get; private set; } = 'I';
 
+    /// <summary>Whether the server has got messages that it has not concluded with ReadyForQuery, as after a Flush.</summary>
+    public bool AwaitsSync { get; private set; }
+
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
         if (!_hasStarted)
@@ -105,6 +108,12 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
         }
 
         return null;
+    }
+
+    public byte[] Amend(ProtocolRequest request, byte[] bytes)
+    {
+        AwaitsSync = true;
+        return bytes;
     }
 
     /// <summary>Returns whether this connection was opened to cancel the statement of another.</summary>
@@ -255,6 +264,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
         if (type == 'Z')
         {
             TransactionStatus = (char)body[0];
+            AwaitsSync = false;
         }
 
         switch (type)

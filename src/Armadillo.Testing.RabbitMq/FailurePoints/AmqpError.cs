@@ -39,6 +39,11 @@ internal abstract class AmqpError(string name) : ServerError(name)
     /// <returns>Null unless the bytes are one method with its content.</returns>
     private static AmqpChannel? FindChannel(ErrorSite site)
     {
+        if (site.Request is AwaitedAcknowledgement awaited)
+        {
+            return awaited.Channel;
+        }
+
         var bytes = site.Bytes.Span;
         var rest = bytes;
         while (rest.Length > HeaderLength && GetLength(rest) <= rest.Length && GetChannelNumber(rest) == GetChannelNumber(bytes))

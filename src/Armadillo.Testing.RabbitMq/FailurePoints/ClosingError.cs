@@ -22,10 +22,16 @@ internal sealed class ClosingError(string name, int code, Func<int, RequestState
     /// <summary>Whether the error names the method that has caused it. Default: yes.</summary>
     public bool NamesMethod { get; init; } = true;
 
+    /// <summary>Whether it comes while a consumer works on a message, and not at a request. Default: no.</summary>
+    public bool ComesDuringWork { get; init; }
+
+    public override bool ComesUnasked => ComesDuringWork;
+
     /// <summary>What AMQP calls hard errors.</summary>
     private bool ClosesConnection => code is 320 or 402 or >= 500;
 
-    protected override bool CanRespondTo(ErrorSite site) => site.Statement.Roles.HasFlag(OnlyAt);
+    protected override bool CanRespondTo(ErrorSite site) =>
+        site.Statement.Roles.HasFlag(OnlyAt) && (!ComesDuringWork || site.Request is AwaitedAcknowledgement);
 
     protected override ErrorInjection Inject(ErrorSite site, AmqpChannel channel)
     {

@@ -8,13 +8,27 @@ namespace Armadillo.Testing.RequestFailures;
 
 /// <summary>The errors with which a failure point can make RabbitMQ fail.</summary>
 /// <remarks>The broker really closes the channel or ends the consumer, so it delivers their unacknowledged messages again.</remarks>
-/// <example><c>SetAsync(Requests.Acknowledging("orders"), RabbitMqErrors.AcknowledgementTimeout.Once())</c></example>
+/// <example><c>SetAsync(Requests.Acknowledging("orders"), RabbitMqErrors.ConsumerTimeout.Once())</c></example>
 public static class RabbitMqErrors
 {
     private const string LoginRefusal =
         "ACCESS_REFUSED - Login was refused using authentication mechanism PLAIN. For details see the broker logfile.";
 
-    /// <summary>406, as after <c>consumer_timeout</c>. An acknowledgement comes too late, and finds its channel closed.</summary>
+    /// <summary>
+    /// 406, as after <c>consumer_timeout</c>. The channel is closed as soon as its client has a message to acknowledge, also one that was
+    /// delivered before the point was set. The handler's token is cancelled, and its acknowledgement then throws. Select the queue with
+    /// <see cref="Requests.Acknowledging"/>.
+    /// </summary>
+    public static Fail ConsumerTimeout { get; } = Fail.With(new ClosingError("consumer timeout", 406, DescribeTimeout)
+    {
+        ComesDuringWork = true,
+        RefusedRoles = StatementRoles.Acknowledgement,
+        NamesMethod = false,
+    });
+
+    /// <summary>
+    /// The error of <see cref="ConsumerTimeout"/> at the moment of an acknowledgement, which seems to succeed and has no effect.
+    /// </summary>
     public static Fail AcknowledgementTimeout { get; } = Fail.With(new ClosingError("acknowledgement timeout", 406, DescribeTimeout)
     {
         OnlyAt = StatementRoles.Acknowledgement,

@@ -82,6 +82,9 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
         return channel;
     }
 
+    public IReadOnlyList<ProtocolRequest> TakeEvents() =>
+        [.. from channel in _channels.Values from queue in channel.Deliveries.TakeNew() select new AwaitedAcknowledgement(channel, queue)];
+
     public void BeginAmending() => _amendedResponses ??= new FrameAssembler();
 
     public byte[] Amend(ProtocolRequest request, byte[] bytes) => (request as Settlement)?.Amend(bytes) ?? bytes;

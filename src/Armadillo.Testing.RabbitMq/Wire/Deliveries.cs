@@ -15,6 +15,9 @@ internal sealed class Deliveries
     /// <summary>The queue of the consumer that the broker has not confirmed yet.</summary>
     private string? _newConsumer;
 
+    private long _lastTaken;
+    private long _lastAdded;
+
     /// <summary>The queue of the last <c>basic.get</c>; null when its message needs no acknowledgement.</summary>
     public string? QueueOfGet { get; set; }
 
@@ -47,7 +50,16 @@ internal sealed class Deliveries
         if (receiver is not null && _unacknowledged.Count < MaxEntries)
         {
             _unacknowledged[number] = receiver;
+            _lastAdded = number;
         }
+    }
+
+    /// <summary>Returns the queue of each unacknowledged delivery that no earlier call has returned.</summary>
+    public List<string> TakeNew()
+    {
+        var first = _lastTaken + 1;
+        _lastTaken = _lastAdded;
+        return first > _lastAdded ? [] : [.. from entry in _unacknowledged where entry.Key >= first select entry.Value.Queue];
     }
 
     /// <summary>Returns the tag that the broker must get for one of the client; null if it has nothing left to settle.</summary>

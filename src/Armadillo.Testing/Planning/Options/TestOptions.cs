@@ -107,6 +107,17 @@ public sealed class TestOptions
     public bool FailOnForeignServers { get; set; }
 
     /// <summary>
+    /// Whether <c>Fail.SlowStatement</c> ends at the lock timeout of its session, as a real wait does. Default: false; true at level 2.
+    /// </summary>
+    public bool ApplyLockTimeouts { get; set; }
+
+    /// <summary>
+    /// Whether the point of <c>SetDuringAsync</c> also applies to code that has the execution context of no test or application, such as a
+    /// factory of <c>HybridCache</c>. Default: false; true at level 2.
+    /// </summary>
+    public bool HitDetachedWork { get; set; }
+
+    /// <summary>
     /// Whether the start of a <c>WebFixture</c> fails when the application's <c>Main</c> has ended. Otherwise, the run shows a warning.
     /// Default: false; true at level 2.
     /// </summary>

@@ -63,7 +63,8 @@ public sealed record Fail
 
     /// <summary>
     /// Makes an SQL statement wait as it would for a lock. If its client times out or cancels it, it has no effect, and the connection
-    /// stays open. Otherwise it runs when the test releases it or clears the point.
+    /// stays open. Otherwise it runs when the test releases it or clears the point. With <c>Tests:ApplyLockTimeouts</c>, it fails at the
+    /// lock timeout of its session.
     /// </summary>
     /// <param name="duration">The time after which it runs by itself. Default: never.</param>
     public static Fail SlowStatement(TimeSpan? duration = null)
@@ -96,6 +97,20 @@ public sealed record Fail
     {
         ArgumentNullException.ThrowIfNull(error);
         return new(FailAction.Error) { Error = error };
+    }
+
+    /// <summary>Returns a copy whose error comes after the first rows of a result, on PostgreSQL, MariaDB and MySQL.</summary>
+    /// <param name="count">The number of rows that the client gets. A shorter result fails after its last row.</param>
+    /// <exception cref="NotSupportedException">The action is no error that a server can send within a result.</exception>
+    public Fail AfterRows(int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        if (Error?.AfterRows(count) is not { } late)
+        {
+            throw new NotSupportedException($"'{this}' cannot come after rows. Use an error that an SQL server sends while a query runs.");
+        }
+
+        return this with { Error = late };
     }
 
     /// <summary>Returns a copy that triggers at most once.</summary>

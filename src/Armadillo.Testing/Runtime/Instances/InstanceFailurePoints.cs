@@ -38,6 +38,8 @@ internal sealed class InstanceFailurePoints : IRequestTarget
 
     public SecretMask Secrets => _parts.Host.Secrets;
 
+    public TestOptions TestOptions => _parts.Services.TestOptions.Value;
+
     public bool HasProtocol => _parts.Plan.Spec.CreateProtocol is not null;
 
     public string AdviceOnBypass => _parts.Plan.Spec.AllowsClientLink && !_parts.Plan.Allocation.HasClientLink

@@ -109,7 +109,8 @@ internal interface IHangDiagnosis
 
 /// <summary>What all instances of a service container share.</summary>
 internal sealed record InstanceServices(
-    IProcessLauncher Launcher, ProgramAnswers Answers, LogFollower Logs, IOptions<ArmadilloOptions> ConfiguredOptions)
+    IProcessLauncher Launcher, ProgramAnswers Answers, LogFollower Logs, IOptions<ArmadilloOptions> ConfiguredOptions,
+    IOptions<TestOptions> TestOptions)
 {
     public ArmadilloOptions Options => ConfiguredOptions.Value;
 

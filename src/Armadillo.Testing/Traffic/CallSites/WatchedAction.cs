@@ -14,6 +14,9 @@ internal enum WorkOrigin
 
     /// <summary>Work of an application that no HTTP request has started.</summary>
     Background,
+
+    /// <summary>Code that has lost the execution context of its caller, who may be the action. Only a strict action reports it.</summary>
+    Detached,
 }
 
 /// <summary>Tells the work of one action from the background work of applications, by the execution context.</summary>
@@ -30,6 +33,9 @@ internal sealed class WatchedAction
     /// <summary>Whether code counts as background work unless it is known to serve the action. Default: it is unknown.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>For a strict action, returns whether the calling code belongs to some test. Default: it does.</summary>
+    public Func<bool> IsInTest { get; init; } = static () => true;
+
     /// <summary>For whom the calling code works.</summary>
     public WorkOrigin CurrentOrigin
     {
@@ -45,6 +51,11 @@ internal sealed class WatchedAction
             if (_context.Value is not null || request >= Volatile.Read(ref _firstRequest))
             {
                 return WorkOrigin.Watched;
+            }
+
+            if (IsStrict && request is null && !IsInTest())
+            {
+                return WorkOrigin.Detached;
             }
 
             // An earlier request may serve the action, as a WebSocket or a streamed response does.

@@ -6,6 +6,9 @@ namespace Armadillo.Testing.FailurePoints;
 /// <summary>The requests that one point holds, oldest first. Safe for use from several threads.</summary>
 internal sealed class HeldRequests(TopologyLinks links)
 {
+    /// <summary>The default lock timeout of MySQL is a year, which no timer accepts.</summary>
+    private static readonly TimeSpan _endless = TimeSpan.FromDays(1);
+
     private readonly Lock _lock = new();
     private readonly List<Entry> _entries = [];
 
@@ -15,8 +18,20 @@ internal sealed class HeldRequests(TopologyLinks links)
     {
         lock (_lock)
         {
-            var timer = duration > TimeSpan.Zero ? links.PostAfter(duration, () => EndDelay(exchange)) : null;
+            var timer = duration > TimeSpan.Zero ? links.PostAfter(duration, () => End(exchange, error: null)) : null;
             _entries.Add(new Entry(exchange, timer));
+        }
+    }
+
+    /// <summary>Makes a request fail if it is still held after some time.</summary>
+    public void Limit(WireExchange exchange, TimeSpan timeout, ServerError error)
+    {
+        lock (_lock)
+        {
+            if (timeout < _endless && _entries.Find(entry => entry.Exchange == exchange) is { } held)
+            {
+                held.Limit = links.PostAfter(timeout, () => End(exchange, error));
+            }
         }
     }
 
@@ -26,7 +41,7 @@ internal sealed class HeldRequests(TopologyLinks links)
         {
             var taken = _entries.Take(count).ToList();
             _entries.RemoveRange(0, taken.Count);
-            taken.ForEach(entry => entry.Timer?.Dispose());
+            taken.ForEach(entry => entry.StopTimers());
             return taken.ConvertAll(entry => entry.Exchange);
         }
     }
@@ -47,8 +62,8 @@ internal sealed class HeldRequests(TopologyLinks links)
                 if (protocol.InterceptCancellation(cancellation.Sent, connection.Reader, entry.Exchange.Connection.Reader) is { } injection)
                 {
                     _entries.Remove(entry);
-                    entry.Timer?.Dispose();
-                    entry.Exchange.IsCancelled = true;
+                    entry.StopTimers();
+                    entry.Exchange.Cancellation = protocol.CancellationError;
                     links.Post(entry.Exchange.EndPause);
                     return injection;
                 }
@@ -58,18 +73,29 @@ internal sealed class HeldRequests(TopologyLinks links)
         return null;
     }
 
-    private void EndDelay(WireExchange exchange)
+    private void End(WireExchange exchange, ServerError? error)
     {
         lock (_lock)
         {
+            _entries.Find(entry => entry.Exchange == exchange)?.StopTimers();
             if (_entries.RemoveAll(entry => entry.Exchange == exchange) == 0)
             {
                 return;
             }
         }
 
+        exchange.Cancellation = error;
         exchange.EndPause();
     }
 
-    private sealed record Entry(WireExchange Exchange, IDisposable? Timer);
+    private sealed record Entry(WireExchange Exchange, IDisposable? Timer)
+    {
+        public IDisposable? Limit { get; set; }
+
+        public void StopTimers()
+        {
+            Timer?.Dispose();
+            Limit?.Dispose();
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.CallSites;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
@@ -14,6 +15,7 @@ internal sealed class PointCallers : IDisposable
     private readonly ConditionalWeakTable<WireExchange, StrongBox<Sender>> _senders = [];
     private readonly ConditionalWeakTable<ConnectionTap, TracedRequest> _lastTraced = [];
     private volatile bool _hasUnknownHit;
+    private volatile bool _hasDetachedHit;
     private volatile bool _hasHitOutsideOfWorkers;
 
     /// <summary>Starts to follow the calling code.</summary>
@@ -21,7 +23,7 @@ internal sealed class PointCallers : IDisposable
     /// <param name="isForOneAction">Whether the point leaves the requests of other code alone.</param>
     public PointCallers(List<LinkTarget> links, bool isForOneAction)
     {
-        var action = new WatchedAction { IsStrict = true };
+        var action = new WatchedAction { IsStrict = true, IsInTest = static () => LocalFailurePoints.Current is not null };
         action.Enter();
         _isForOneAction = isForOneAction;
         _tracker = new CallSiteTracker(findsLines: false, action);
@@ -30,6 +32,9 @@ internal sealed class PointCallers : IDisposable
         var needsHttp = isForOneAction || ApplicationThreads.HasSeenApplication;
         _tracker.Listen(links.FindAll(link => needsHttp || link.Protocol?.Tracing is not null));
     }
+
+    /// <inheritdoc cref="TestOptions.HitDetachedWork"/>
+    public bool HitsDetachedWork { get; init; }
 
     /// <summary>Says why the hits may not be those that the test means, after the name of the point; null without such evidence.</summary>
     public string? Doubt
@@ -40,6 +45,12 @@ internal sealed class PointCallers : IDisposable
             {
                 return "was hit during its action, by a client that does not show its caller. If that client also does background work, "
                     + "select the request by its table, key or text.";
+            }
+
+            if (_isForOneAction && _hasDetachedHit)
+            {
+                return "was hit during its action, by code without the execution context of a test or an application, such as a factory "
+                    + "of HybridCache. If that may be background work, select the request by its table, key or text.";
             }
 
             if (!_isForOneAction && !_hasHitOutsideOfWorkers && !_tracker.HasMissedCommand)
@@ -74,6 +85,8 @@ internal sealed class PointCallers : IDisposable
     {
         _ when !_isForOneAction => null,
         WorkOrigin.Background => "other code than the action has sent it",
+        WorkOrigin.Detached when !HitsDetachedWork => "code without the action's execution context has sent it, as a factory of "
+            + $"HybridCache does. To include such code, set Tests:HitDetachedWork. {DefaultsLevels.Level2Advice}",
         WorkOrigin.Unknown when statement.Roles == StatementRoles.None && CanShowCallers(exchange.Connection.Target) =>
             "its driver has not shown that the action has sent it; SetAsync does not ask for that",
         _ => null,
@@ -83,6 +96,7 @@ internal sealed class PointCallers : IDisposable
     {
         var sender = GetSender(exchange);
         _hasUnknownHit |= sender.Origin == WorkOrigin.Unknown;
+        _hasDetachedHit |= sender.Origin == WorkOrigin.Detached;
         _hasHitOutsideOfWorkers |= sender is not { Origin: WorkOrigin.Background, HttpRequest: 0 };
     }
 

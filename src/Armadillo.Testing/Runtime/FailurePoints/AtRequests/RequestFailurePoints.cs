@@ -27,6 +27,11 @@ internal sealed class RequestFailurePoints(Func<TopologyLinks?> getLinks) : IReq
 
     public bool Watches(LinkTarget target) => _points.Any(point => point.IsOn && point.Scope.FindServer(target) is not null);
 
+    public bool WatchesEvents(LinkTarget target, string? database) => _points.Any(point =>
+        point is { IsOn: true, Fail.Error.ComesUnasked: true }
+        && point.Scope.FindServer(target) is not null
+        && (point.Scope.Database is null || point.Scope.Database == database));
+
     public Func<Interference?>? Intercept(WireExchange exchange)
     {
         foreach (var point in _points.Where(point => point.Fail.Action == FailAction.SlowStatement))
@@ -38,7 +43,7 @@ internal sealed class RequestFailurePoints(Func<TopologyLinks?> getLinks) : IReq
         }
 
         var selected = new List<SelectedStatement>();
-        foreach (var point in _points)
+        foreach (var point in _points.Where(point => !exchange.IsEvent || point.Fail.Error is { ComesUnasked: true }))
         {
             selected.AddRange(point.Select(exchange).Select(index => new SelectedStatement(index, point)));
         }

@@ -14,14 +14,14 @@ internal sealed class SelectedRequest(WireExchange exchange, List<SelectedStatem
     private int _position;
     private SelectedStatement _lastHeld;
 
-    private ServerError CancellationError => ((ICancellingProtocol)exchange.Connection.Target.Protocol!).CancellationError;
+    private ICancellingProtocol Protocol => (ICancellingProtocol)exchange.Connection.Target.Protocol!;
 
     /// <returns>Null when the request passes.</returns>
     public Interference? Decide()
     {
-        if (exchange.IsCancelled)
+        if (exchange.Cancellation is { } cancellation)
         {
-            return Cancel(_lastHeld.Point, _lastHeld.Index);
+            return Cancel(_lastHeld.Point, _lastHeld.Index, cancellation);
         }
 
         while (_position < remaining.Count)
@@ -54,7 +54,7 @@ internal sealed class SelectedRequest(WireExchange exchange, List<SelectedStatem
         }
 
         if (point.Fail.Action == FailAction.SlowStatement
-            && IsIgnored(point, index, CancellationError.FindReasonToIgnore(CreateSite([index]))))
+            && IsIgnored(point, index, Protocol.CancellationError.FindReasonToIgnore(CreateSite([index]))))
         {
             return null;
         }
@@ -86,8 +86,19 @@ internal sealed class SelectedRequest(WireExchange exchange, List<SelectedStatem
                 _lastHeld = new SelectedStatement(index, point);
                 point.Waiting.Add(exchange, point.Fail.Duration);
                 point.CountHit(exchange, index, counter);
-                return new Interference.Pause();
+                return new Interference.Pause(AskForLockTimeout(point, index));
         }
+    }
+
+    private Interference.Error? AskForLockTimeout(RequestFailurePoint point, int index)
+    {
+        if (point.Fail.Action != FailAction.SlowStatement || !point.Scope.Servers[0].TestOptions.ApplyLockTimeouts || exchange.WasBegun)
+        {
+            return null;
+        }
+
+        var question = Protocol.AskForLockTimeout(CreateSite([index]), (timeout, error) => point.Waiting.Limit(exchange, timeout, error));
+        return question is null ? null : new Interference.Error(question, failure => ReportProblem(point, question, failure));
     }
 
     private Interference.Error? Inject(RequestFailurePoint point, ServerError error, int first)
@@ -124,13 +135,13 @@ internal sealed class SelectedRequest(WireExchange exchange, List<SelectedStatem
         bool TryClaim(int index) => !IsIgnored(point, index, error.FindReasonToIgnore(CreateSite([index]))) && counter.TryClaim();
     }
 
-    /// <summary>Ends a slow statement as the server does when its client cancels it.</summary>
-    private Interference Cancel(RequestFailurePoint point, int index)
+    /// <summary>Ends a slow statement as the server does at a cancellation or a lock timeout.</summary>
+    private Interference Cancel(RequestFailurePoint point, int index, ServerError error)
     {
         try
         {
             ThrowIfBegun();
-            var injection = CancellationError.Inject(CreateSite([index]));
+            var injection = error.Inject(CreateSite([index]));
             return new Interference.Error(injection, failure => ReportProblem(point, injection, failure));
         }
         catch (Exception e)

@@ -101,6 +101,10 @@ internal sealed class ConnectionTap
             UpdateReader();
             Pump();
         }
+        else if (Reader is IFailurePointReader reader && interceptor?.WatchesEvents(Target, reader.Database) == true)
+        {
+            Pump();
+        }
     }
 
     /// <summary>Shows the requests that begin from now on to those of the observers that watch its port.</summary>

@@ -8,6 +8,9 @@ internal interface IRequestInterceptor
     /// <summary>Returns whether it wants to see the requests through a port.</summary>
     bool Watches(LinkTarget target);
 
+    /// <summary>Returns whether it also wants to see <see cref="IFailurePointReader.TakeEvents"/> for a database behind a port.</summary>
+    bool WatchesEvents(LinkTarget target, string? database);
+
     /// <summary>
     /// Returns null for a request that it leaves alone. Otherwise the result is called when the server has responded to all earlier
     /// requests of the connection, and again after each pause. It returns null to let the request pass.
@@ -19,7 +22,8 @@ internal interface IRequestInterceptor
 internal abstract record Interference
 {
     /// <summary>Holds the request, and all later ones of its connection, until <see cref="WireExchange.EndPause"/>.</summary>
-    public sealed record Pause : Interference;
+    /// <param name="Question">What the server is asked meanwhile, on the same connection; null for nothing.</param>
+    public sealed record Pause(Error? Question = null) : Interference;
 
     /// <summary>Resets the connection in place of delivering the request.</summary>
     public sealed record Disconnect : Interference;

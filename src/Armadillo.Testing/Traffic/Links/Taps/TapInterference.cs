@@ -22,6 +22,7 @@ internal sealed class TapInterference
     private bool _awaitsData;
 
     private bool _awaitsServerEnd;
+    private ReadOnlyMemory<byte> _question;
 
     /// <summary>What must happen to the connection as soon as the bytes so far have been forwarded.</summary>
     public ConnectionEnding Ending { get; set; }
@@ -57,6 +58,14 @@ internal sealed class TapInterference
         }
 
         return isSettled && !IsRewriting && Begin(decide(), exchange);
+    }
+
+    /// <summary>Returns what the server gets while the request that was just refused admission is held.</summary>
+    public ReadOnlySpan<byte> TakeQuestion()
+    {
+        var question = _question;
+        _question = default;
+        return question.Span;
     }
 
     /// <summary>Returns what the client gets for some bytes of the server.</summary>
@@ -144,7 +153,9 @@ internal sealed class TapInterference
     {
         switch (interference)
         {
-            case Interference.Pause:
+            case Interference.Pause pause:
+                _error = pause.Question;
+                _question = pause.Question?.Injection.Substitute ?? default;
                 exchange.IsPaused = true;
                 return false;
             case Interference.Disconnect:

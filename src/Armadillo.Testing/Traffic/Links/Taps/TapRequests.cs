@@ -75,6 +75,7 @@ internal sealed class TapRequests(ConnectionTap tap, TapInterference interferenc
     /// <summary>Delivers the requests that nothing holds.</summary>
     public void Deliver()
     {
+        AddEvents();
         var isBehindHeld = false;
         foreach (var exchange in _undelivered)
         {
@@ -184,6 +185,25 @@ internal sealed class TapRequests(ConnectionTap tap, TapInterference interferenc
         responses.OnRequestRead(exchange);
     }
 
+    /// <summary>An event may make an injection write to the server, so it waits for the end of a request that has been begun.</summary>
+    private void AddEvents()
+    {
+        if (_isRequestBegun || Output.HasEnded || tap.Reader is not IFailurePointReader reader
+            || Interceptor?.WatchesEvents(tap.Target, reader.Database) != true)
+        {
+            return;
+        }
+
+        _undelivered.AddRange(reader.TakeEvents().Select(sent => new WireExchange(tap, ProtocolRequest.Passing, [])
+        {
+            IsEvent = true,
+            Sent = sent,
+            Database = reader.Database,
+            Interceptor = Interceptor,
+            Observed = new ObservedRequest(tap.Target.Server, reader.Database, sent, size: 0),
+        }));
+    }
+
     private bool IsAdmitted(WireExchange exchange)
     {
         if (exchange.Interceptor is { } interceptor)
@@ -193,7 +213,9 @@ internal sealed class TapRequests(ConnectionTap tap, TapInterference interferenc
         }
 
         var isSettled = responses.Pending is null && tap.Reader is not IFailurePointReader { IsWithinResponse: true };
-        return interference.Admits(exchange, isSettled);
+        var isAdmitted = interference.Admits(exchange, isSettled);
+        Output.Bytes.Write(interference.TakeQuestion());
+        return isAdmitted;
     }
 
     private ReadOnlySpan<byte> GetBytesForServer(WireExchange exchange)

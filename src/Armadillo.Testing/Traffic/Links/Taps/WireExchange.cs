@@ -1,5 +1,6 @@
 using System.Buffers;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.Links;
 
@@ -78,8 +79,11 @@ internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest req
     /// <summary>Whether a failure point holds the request.</summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>Whether its client has cancelled it while a failure point held it.</summary>
-    public bool IsCancelled { get; set; }
+    /// <summary>The error of a cancellation or a timeout that has come while a failure point held it; null for none.</summary>
+    public ServerError? Cancellation { get; set; }
+
+    /// <summary>Whether it comes from <see cref="IFailurePointReader.TakeEvents"/>, and not from the client.</summary>
+    public bool IsEvent { get; init; }
 
     /// <summary>What a failure point sends to the server instead; null for the request itself.</summary>
     public ReadOnlyMemory<byte>? Substitute { get; set; }

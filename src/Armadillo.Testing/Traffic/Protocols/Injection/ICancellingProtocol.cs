@@ -14,4 +14,12 @@ public interface ICancellingProtocol : IWireProtocol
     /// <param name="reader">The reader of its connection.</param>
     /// <param name="waiting">The reader of the connection whose statement is held.</param>
     ErrorInjection? InterceptCancellation(ProtocolRequest request, ProtocolReader reader, ProtocolReader waiting);
+
+    /// <summary>
+    /// Returns an exchange that asks a session how long a statement may wait for a lock, and that its client does not see. Default:
+    /// <see langword="null"/>, for a session that cannot be asked.
+    /// </summary>
+    /// <param name="site">The statement, which the server has not got.</param>
+    /// <param name="limit">Is called with the timeout and its error, unless the session has none.</param>
+    ErrorInjection? AskForLockTimeout(ErrorSite site, Action<TimeSpan, ServerError> limit) => null;
 }

@@ -23,6 +23,13 @@ public interface IFailurePointReader
     /// <param name="bytes">All bytes of the request.</param>
     byte[] Amend(ProtocolRequest request, byte[] bytes) => bytes;
 
+    /// <summary>
+    /// Returns the states in which the server may now send an error unasked, such as a delivery that awaits its acknowledgement. Each is
+    /// returned once, as a request without bytes and without a response. Only errors with <see cref="ServerError.ComesUnasked"/> see them.
+    /// Default: none.
+    /// </summary>
+    IReadOnlyList<ProtocolRequest> TakeEvents() => [];
+
     /// <summary>Returns what the client and this reader get for some bytes of the server. Default: the same bytes.</summary>
     /// <param name="data">Any slice of the server's stream.</param>
     ReadOnlySpan<byte> AmendResponse(ReadOnlySpan<byte> data) => data;

@@ -13,6 +13,13 @@ public abstract class ServerError(string name)
     /// <summary>The logins or pings that the server refuses with this error, and that <c>Requests.Any</c> selects. Default: none.</summary>
     public StatementRoles RefusedRoles { get; init; }
 
+    /// <summary>Whether the server sends it unasked, so that it needs <see cref="IFailurePointReader.TakeEvents"/>. Default: no.</summary>
+    public virtual bool ComesUnasked => false;
+
+    /// <summary>Returns the same error after the first rows of a result; by default <see langword="null"/>, for impossible.</summary>
+    /// <param name="count">The number of rows that the client gets.</param>
+    public virtual ServerError? AfterRows(int count) => null;
+
     /// <summary>Asks a running server what the error needs to know, when a point is set. Default: nothing.</summary>
     /// <param name="protocol">The protocol of the server, which can keep the result.</param>
     /// <param name="endpoint">The address of the server itself, not that of its link.</param>

@@ -1,4 +1,5 @@
 using System.Data;
+using Armadillo.Testing.Recordings;
 using Armadillo.Testing.RequestFailures;
 using MySqlConnector;
 
@@ -55,6 +56,8 @@ public sealed class RecordingTests(TestMariaDb database) : IClassFixture<Observe
             mariadb: INSERT INTO accounts VALUES (?, ?) [error 1062]
             """,
             string.Join('\n', sent));
+        Assert.Equal([1, 2, 2, 2, 2, 3, 3, 4], sent.Select(entry => entry.RoundTrip));
+        sent.AssertNothingLeftOpen();
     }
 
     [Fact]
@@ -70,6 +73,23 @@ public sealed class RecordingTests(TestMariaDb database) : IClassFixture<Observe
         });
 
         Assert.Equal([1, 1, 2], sent.Select(entry => entry.Transaction));
+        Assert.Throws<RequestAssertionException>(sent.AssertNothingLeftOpen);
+    }
+
+    [Fact]
+    public async Task The_counters_of_the_driver_show_a_leaked_connection()
+    {
+        await using var pooled = new MySqlConnection(database.ConnectionString);
+
+        var returned = await database.RecordRequestsAsync(async () =>
+        {
+            await pooled.OpenAsync();
+            await pooled.CloseAsync();
+        });
+        var leaked = await database.RecordRequestsAsync(pooled.OpenAsync);
+
+        returned.AssertNothingLeftOpen();
+        Assert.Throws<RequestAssertionException>(leaked.AssertNothingLeftOpen);
     }
 
     [Fact]

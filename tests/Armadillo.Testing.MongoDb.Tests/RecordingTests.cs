@@ -1,3 +1,4 @@
+using Armadillo.Testing.Recordings;
 using MongoDB.Bson;
 using MongoDB.Driver;
 
@@ -61,6 +62,48 @@ public sealed class RecordingTests(TestMongoDb database) : IClassFixture<Observe
     }
 
     [Fact]
+    public async Task Results_of_any_size_are_counted()
+    {
+        await Orders.InsertManyAsync(Enumerable.Range(0, 2000).Select(id => new BsonDocument("note", $"{id}{new string('x', 1000)}")));
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await Orders.Find("{}").ToListAsync();
+            using var notes = await Orders.DistinctAsync<string>("note", "{}");
+        });
+
+        Assert.Equal([101, 1899, 2000], sent.Select(entry => entry.RowCount));
+    }
+
+    [Fact]
+    public async Task Another_order_is_no_repeat()
+    {
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            foreach (var order in new[] { "{ placed: -1 }", "{ placed: 1 }", "{ total: 1 }" })
+            {
+                await Orders.Find("{}").Sort(order).Limit(5).ToListAsync();
+                await Orders.Aggregate().Sort(order).ToListAsync();
+            }
+        });
+
+        sent.AssertNoRepeats();
+        Assert.Equal("find orders {}", sent[0].Text);
+        Assert.Equal("find orders {} sort { placed: -1 } limit ?", sent[0].Statement.DetailedShape);
+    }
+
+    [Fact]
+    public async Task A_transaction_without_an_end_is_left_open()
+    {
+        using var session = await _client.StartSessionAsync();
+        session.StartTransaction();
+
+        var sent = await database.RecordRequestsAsync(() => Orders.DeleteManyAsync(session, "{}"));
+
+        Assert.Throws<RequestAssertionException>(sent.AssertNothingLeftOpen);
+    }
+
+    [Fact]
     public async Task A_command_that_is_sent_to_admin_belongs_to_the_database_that_it_changes()
     {
         await Orders.InsertOneAsync([]);
@@ -78,7 +121,7 @@ public sealed class RecordingTests(TestMongoDb database) : IClassFixture<Observe
     }
 
     [Fact]
-    public async Task A_commit_has_the_transaction_of_its_commands_and_a_long_response_no_count()
+    public async Task A_commit_has_the_transaction_of_its_commands_and_a_long_response_its_count()
     {
         await Orders.InsertManyAsync([new BsonDocument("note", new string('x', 100_000)), []]);
         using var session = await _client.StartSessionAsync();
@@ -92,6 +135,7 @@ public sealed class RecordingTests(TestMongoDb database) : IClassFixture<Observe
         });
 
         Assert.Equal([null, 1, 1], sent.Select(entry => entry.Transaction));
-        Assert.Equal([null, 2, null], sent.Select(entry => entry.RowCount));
+        Assert.Equal([2, 2, null], sent.Select(entry => entry.RowCount));
+        sent.AssertNothingLeftOpen();
     }
 }

@@ -51,14 +51,18 @@ internal sealed class ArangoProtocol : HttpWireProtocol, IWireProtocol
     protected override string? FindPathInDatabase(HttpRequestTarget target) =>
         target.Path.Split('/', 3, StringSplitOptions.RemoveEmptyEntries) is ["_db", _, var rest] ? $"/{rest}" : null;
 
-    protected override bool ReadsResponseBody(ProtocolRequest request) => request is ArangoRequest;
+    protected override bool ReadsResponseBody(ProtocolRequest request) => request is ArangoRequest or CursorBatch { CountsRows: true };
+
+    protected override string? FindRowsMember(ProtocolRequest request) =>
+        request is CursorBatch or ArangoRequest { IsCounted: true, Kind: RequestKind.Read } ? "result" : null;
 
     protected override ProtocolResponse? DescribeResponse(ProtocolRequest request, int status, string? body) =>
-        ((ArangoRequest)request).Describe(status, body);
+        (request as ArangoRequest)?.Describe(status, body);
 
     /// <summary>A streaming query reads and writes while the client fetches batches. Its first request counts as the write.</summary>
-    private static ProtocolRequest DescribeBatch(ApiCall call) => new(RequestKind.Read, call.Name)
+    private static CursorBatch DescribeBatch(ApiCall call) => new(call.Name)
     {
+        CountsRows = call.Method != "DELETE" && call.Request.Headers.Count > 0,
         Text = call.Text,
         TransactionId = call.TransactionId,
         ReadStatements = static () => [new RequestStatement(StatementOperation.Read) { ContinuesCursor = true }],
@@ -93,6 +97,7 @@ internal sealed class ArangoProtocol : HttpWireProtocol, IWireProtocol
             Content = query is null ? call.Request.Content : null,
             Headers = query is null ? call.Request.Headers : [],
             IsJob = call.IsJob,
+            IsQuery = true,
             IsCounted = outline.Operation != StatementOperation.Unknown,
             ReadStatements = () => [query?.Read() ?? outline],
         };
@@ -119,5 +124,10 @@ internal sealed class ArangoProtocol : HttpWireProtocol, IWireProtocol
             HasDocuments = call.Route[0] == "document" && call.IsOn("silent") != true,
             ReadStatements = documents.Read,
         };
+    }
+
+    private sealed class CursorBatch(string name) : ProtocolRequest(RequestKind.Read, name)
+    {
+        public bool CountsRows { get; init; }
     }
 }

@@ -15,6 +15,8 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
     /// <inheritdoc cref="ApiCall.IsJob"/>
     public bool IsJob { get; init; }
 
+    public bool IsQuery { get; init; }
+
     /// <summary>Whether it is a query whose response counts what it has read or written.</summary>
     public bool IsCounted { get; init; }
 
@@ -50,8 +52,7 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
     }
 
     /// <summary>A write that has changed nothing counts as an effect too, because a client that loses the response cannot tell.</summary>
-    /// <returns>Null when the status says all that is known.</returns>
-    public ProtocolResponse? Describe(int status, string? body)
+    public ProtocolResponse Describe(int status, string? body)
     {
         if (status >= 400)
         {
@@ -72,7 +73,12 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
 
         if (!IsCounted || CountDocuments(ParseObject(body)) is not { } count)
         {
-            return null;
+            return new ProtocolResponse(status.ToString(CultureInfo.InvariantCulture))
+            {
+                Number = status,
+                HasEffect = MayHaveEffect,
+                MayHaveUncountedRows = IsQuery,
+            };
         }
 
         var text = count == 1 ? "1 document" : string.Create(CultureInfo.InvariantCulture, $"{count} documents");
@@ -101,6 +107,7 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
         {
             Number = status,
             StatementOutcomes = [outcome],
+            MayHaveUncountedRows = HttpTarget?.Method != "HEAD",
             HasEffect = MayHaveEffect,
         };
     }

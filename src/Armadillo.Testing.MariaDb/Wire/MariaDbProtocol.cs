@@ -15,6 +15,7 @@ public sealed class MariaDbProtocol : ICancellingProtocol
         SourceName = "MySqlConnector",
         PortTags = ["server.port", "net.peer.port"],
         SessionIdTags = ["db.connection_id"],
+        ConnectionCounters = ["db.client.connection.count", "db.client.connections.usage"],
     };
 
     /// <summary>SQL Server has no keyword <c>Port</c>, and 5432 is the port of PostgreSQL.</summary>

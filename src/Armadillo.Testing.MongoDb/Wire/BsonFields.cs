@@ -43,7 +43,7 @@ internal static class BsonFields
     };
 
     /// <returns>A negative number when it is not known.</returns>
-    private static int GetLength(byte type, ReadOnlySpan<byte> value) => type switch
+    public static int GetLength(byte type, ReadOnlySpan<byte> value) => type switch
     {
         0x06 or 0x0A or 0x7F or 0xFF => 0,
         0x08 => 1,

@@ -41,7 +41,8 @@ internal static class CommandStatements
 
         var documents = command.GetValue("documents", null) as BsonArray ?? [];
         var inserted = documents.Select(document => new BsonElement("document", document));
-        statement = Read(statement, name, [.. CommandText.ListParts(command.Skip(1)), .. inserted]);
+        List<BsonElement> parts = [.. CommandText.ListParts(command.Skip(1)), .. inserted];
+        statement = Read(statement, name, parts) with { DetailedShape = CommandShapes.WriteDetailed(statement.Shape, parts, command) };
         if (name == "aggregate")
         {
             var source = accessKind is null && collection is not null
@@ -79,21 +80,11 @@ internal static class CommandStatements
         return statement with
         {
             Source = string.Join(' ', parts.Select(part => part.Value.ToJson(_json)).Prepend(name)),
-            Shape = string.Join(' ', parts.Select(part => GetShape(part.Value)).Distinct().Prepend(statement.Shape)),
+            Shape = CommandShapes.Write(statement.Shape, parts),
             Tables = [.. statement.Tables.Select(access => WithDetails(access, parts))],
             Values = values,
         };
     }
-
-    /// <summary>The names of fields may be data, and the length of an array always is.</summary>
-    private static string GetShape(BsonValue value) => value switch
-    {
-        BsonDocument { ElementCount: 0 } => "{}",
-        BsonDocument document =>
-            $"{{ {string.Join(", ", document.Select(field => $"{RequestNames.Generalize(field.Name)}: {GetShape(field.Value)}"))} }}",
-        BsonArray array => $"[{string.Join(", ", array.Select(GetShape).Distinct())}]",
-        _ => "?",
-    };
 
     private static TableAccess WithDetails(TableAccess access, List<BsonElement> parts)
     {

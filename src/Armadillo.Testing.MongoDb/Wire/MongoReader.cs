@@ -54,6 +54,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
     private readonly byte[] _tail = new byte[1024];
 
     private long? _connectionId;
+    private DocumentCounter? _documents;
 
     public string? Database { get; private set; }
 
@@ -91,7 +92,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
     {
-        while (_responses.TryReadMessage(ref data, HeaderLength, GetLength))
+        while (TryReadResponse(ref data))
         {
             // A monitoring connection gets further responses without asking.
             var message = _responses.Kept;
@@ -178,6 +179,20 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
             DependsOnSchema = true,
             MayReadEverything = takesSnapshot,
         };
+    }
+
+    private bool TryReadResponse(ref ReadOnlySpan<byte> data)
+    {
+        if (!_responses.IsIncomplete)
+        {
+            // The flags and the kind of the section come before the body.
+            _documents = NeedsDetails ? new DocumentCounter(bodyStart: HeaderLength + sizeof(int) + 1) : null;
+        }
+
+        var received = data;
+        var isComplete = _responses.TryReadMessage(ref data, HeaderLength, GetLength);
+        _documents?.Append(received[..^data.Length]);
+        return isComplete;
     }
 
     private void KeepTail(ReadOnlySpan<byte> read)
@@ -281,6 +296,8 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
         {
             Text = isMissing ? "no such collection" : response.Text,
             HasEffect = request.MayHaveEffect && hasChanged,
+            PageRowCount = _documents?.Count,
+            MayHaveUncountedRows = _responses.IsTruncated || fields.ContainsKey("values") || count > 0,
             StatementOutcomes = NeedsDetails && !_responses.IsTruncated
                 ? CommandResponses.ReadBatch(fields, request, request.IsOrdered)
                 : [],

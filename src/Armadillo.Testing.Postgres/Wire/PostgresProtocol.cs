@@ -16,6 +16,7 @@ public sealed class PostgresProtocol : ICancellingProtocol
         SourceName = "Npgsql",
         PortTags = ["server.port", "net.peer.port"],
         SessionIdTags = ["db.npgsql.connection_id", "db.connection_id"],
+        ConnectionCounters = ["db.client.connection.count", "db.client.connections.usage"],
         NeedsActivity = static (name, _) => !name.StartsWith("CONNECT ", StringComparison.Ordinal),
         OpensConnection = static name => name.StartsWith("CONNECT ", StringComparison.Ordinal),
         Identify = static connection => connection is NpgsqlConnection open ? new DriverConnection(open.Port, open.ProcessID) : null,

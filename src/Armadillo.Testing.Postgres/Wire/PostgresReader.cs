@@ -56,6 +56,9 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
     /// <summary>Whether a notice has said that the object of the current statement exists.</summary>
     private bool _isDuplicate;
 
+    /// <summary>Whether the current response has rows that no command tag counts.</summary>
+    private bool _hasSuspendedPortal;
+
     public string? Database { get; private set; }
 
     public bool IsWithinResponse => _responses.IsIncomplete;
@@ -272,6 +275,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
             case 's':
                 // The portal has reached the number of rows that the client has asked for.
                 _sql.EndStatement(isCounted: false);
+                _hasSuspendedPortal = true;
                 break;
             case 'N':
                 _isDuplicate |= ReportsDuplicate(body);
@@ -293,7 +297,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
                 _isLoggedIn = true;
                 break;
             case 'Z' when request is not null:
-                return _sql.EndResponse(request, isInTransaction: body[0] != 'I');
+                return EndResponse(request, isInTransaction: body[0] != 'I');
             case 'Z' when _copy is not null:
                 // The COPY has failed while the client was still sending its data.
                 _sql.EndResponse(_copy, isInTransaction: body[0] != 'I');
@@ -302,6 +306,18 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
         }
 
         return null;
+    }
+
+    private ProtocolResponse EndResponse(ProtocolRequest request, bool isInTransaction)
+    {
+        var response = _sql.EndResponse(request, isInTransaction);
+        if (!_hasSuspendedPortal)
+        {
+            return response;
+        }
+
+        _hasSuspendedPortal = false;
+        return response with { MayHaveUncountedRows = true };
     }
 
     private void ReadCommandTag(string[] words)

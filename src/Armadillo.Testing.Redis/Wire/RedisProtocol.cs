@@ -8,6 +8,9 @@ public sealed class RedisProtocol : IWireProtocol
     /// <inheritdoc/>
     StatementRoles IWireProtocol.RolesWithoutDatabase => StatementRoles.Login | StatementRoles.Ping | StatementRoles.Subscription;
 
+    /// <inheritdoc/>
+    bool IWireProtocol.ClientsPipeline => true;
+
     /// <summary>Only StackExchange.Redis has these options.</summary>
     ServerAddressing IWireProtocol.Addressing => new()
     {

@@ -10,6 +10,7 @@ internal sealed class RedisReader(RedisProtocol protocol) : ProtocolReader, IFai
     private const int MaxNames = 6;
     private const int MaxQueuedCommands = 100;
     private const int MaxShownLength = 40;
+    private const int ScanReplyLength = 2;
     private const string ScriptEffect = "PUBLISH from a script";
 
     private readonly RespScanner _requests = new();
@@ -95,7 +96,7 @@ internal sealed class RedisReader(RedisProtocol protocol) : ProtocolReader, IFai
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
     {
-        _responses.MaxElements = _outcomes.Count;
+        _responses.MaxElements = Math.Max(_outcomes.Count, ScanReplyLength);
         while (_responses.TryRead(ref data))
         {
             if (request is RedisRequest own && _responses.Type != '>')
@@ -359,6 +360,8 @@ internal sealed class RedisReader(RedisProtocol protocol) : ProtocolReader, IFai
             // A stored value may look like an error or a count.
             ErrorCode = null,
             RowCount = reply.CountValues(request.Command),
+            PageRowCount = RespHead.IsScan(request.Command) && _responses.Elements is [_, var page] ? page.Length : null,
+            MayHaveUncountedRows = request.QueuedCommands.Any(RespHead.IsScan),
             Number = long.TryParse(value, CultureInfo.InvariantCulture, out var number) ? number : null,
             StatementOutcomes = outcomes,
             HasEffect = request.MayHaveEffect && !(request.IsConditional && isEmpty),

@@ -12,18 +12,23 @@ internal readonly record struct RespHead(char Type, string Header)
 
     public string? ErrorCode => Type is '-' or '!' ? Header.Split(' ')[0] : null;
 
+    /// <summary>The number of elements of an array, a set or a map; null for any other value.</summary>
+    public long? Length => !IsNull && Type is '*' or '~' or '%' ? long.Parse(Header, CultureInfo.InvariantCulture) : null;
+
+    public static bool IsScan(string command) => command.EndsWith("SCAN", StringComparison.Ordinal);
+
     /// <summary>Returns the number of values in the reply. The single value that a write returns does not say what has changed.</summary>
     public long? CountValues(string command)
     {
-        if (command.EndsWith("SCAN", StringComparison.Ordinal))
+        if (IsScan(command))
         {
             // Its two elements are a cursor and a list.
             return null;
         }
 
-        if (!IsNull && Type is '*' or '~' or '%')
+        if (Length is { } length)
         {
-            return long.Parse(Header, CultureInfo.InvariantCulture);
+            return length;
         }
 
         if (CommandKinds.GetKind(command) != RequestKind.Read)

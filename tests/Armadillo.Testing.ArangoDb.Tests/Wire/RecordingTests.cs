@@ -36,6 +36,16 @@ public sealed class RecordingTests
             """,
             string.Join('\n', sent).Replace(coordinator.Instance.Name, "", StringComparison.Ordinal));
         Assert.Equal([2, 2], sent.Where(Requests.Containing("milk")).Select(entry => entry.RowCount));
+        sent.AssertNothingLeftOpen();
+
+        await coordinator.InsertAsync("orders", new JsonObject { ["note"] = new string('x', 600_000) });
+        await coordinator.InsertAsync("orders", new JsonObject());
+        var pages = await cluster.RecordRequestsAsync(async () =>
+        {
+            var cursor = await SendAsync("POST", "cursor", """{"query":"FOR o IN orders RETURN o","batchSize":2}""");
+            await SendAsync("POST", $"cursor/{cursor["id"]}");
+        });
+        Assert.Equal([2, 1], pages.Select(entry => entry.RowCount));
 
         async Task<JsonNode> SendAsync(string method, string route, string? body = null, string? transaction = null)
         {

@@ -17,7 +17,7 @@ public sealed class QueryCountTests(TestDatabase database) : IClassFixture<Recor
     {
         var sent = await database.RecordRequestsAsync(() => new Orders(database.DataSource).CountAsync());
 
-        sent.AssertAtMost(1, Requests.Reading());
+        sent.AssertExactly(1, Requests.Reading());
         sent.AssertNoRepeats();
         Assert.Empty(sent.Where(Requests.Writing()));
     }
@@ -38,7 +38,11 @@ public sealed class ShownTextTests(TestDatabase database) : IClassFixture<Record
                 await orders.PlaceAsync("tea", count);
             }
 
-            await database.ExecuteAsync("BEGIN; DELETE FROM orders WHERE quantity IN (1, 2); COMMIT");
+            await using var connection = await database.DataSource.OpenConnectionAsync();
+            await using var transaction = await connection.BeginTransactionAsync();
+            await using var command = new Npgsql.NpgsqlCommand("DELETE FROM orders WHERE quantity IN (1, 2)", connection);
+            await command.ExecuteNonQueryAsync();
+            await transaction.CommitAsync();
         });
 
         var failure = Assert.Throws<RequestAssertionException>(() => sent.AssertNoRepeats());

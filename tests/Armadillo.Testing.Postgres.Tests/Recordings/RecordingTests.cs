@@ -90,6 +90,16 @@ public sealed class DatabaseRecordingTests(ObservedBank bank, TestDatabase datab
         Assert.Equal(count, (await database.RecordRequestsAsync(() => database.ExecuteAsync(sql))).Where(Requests.Reading()).Count);
 
     [Fact]
+    public async Task At_level_1_an_omitted_query_is_a_warning()
+    {
+        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync("SELECT FROM pg_type"));
+
+        sent.AssertAtMost(0);
+
+        Assert.Contains(sent.Content.Context.Warnings.Printed, text => text.Contains("'SELECT FROM pg_type'", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_statement_whose_end_was_not_read_may_be_a_write()
     {
         var sql = $"WITH note AS (SELECT '{new string('x', 70_000)}') DELETE FROM accounts";

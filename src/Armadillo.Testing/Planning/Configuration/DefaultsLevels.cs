@@ -43,6 +43,7 @@ public static class DefaultsLevels
         .AddArmadilloSection<LevelSetting>("")
         .AddArmadilloDefault(level: 2, "Tests:AdvanceSequences", "true")
         .AddArmadilloDefault(level: 2, "Tests:AfterCrash", "FreshTopology")
+        .AddArmadilloDefault(level: 2, "Tests:DetailedRecordings", "true")
         .AddArmadilloDefault(level: 2, "Tests:FailOnEndedApplication", "true")
         .AddArmadilloDefault(level: 2, "Tests:FailOnForeignServers", "true")
         .AddArmadilloDefault(level: 2, "Tests:FreeKestrelPort", "true")
@@ -50,7 +51,8 @@ public static class DefaultsLevels
         .AddArmadilloDefault(level: 2, "Tests:InstancePerTest", "true")
         .AddArmadilloDefault(level: 2, "Tests:KeepWorkersFree", "true")
         .AddArmadilloDefault(level: 2, "Tests:MaxIdleTopologies", "8")
-        .AddArmadilloDefault(level: 2, "Tests:PoolSize", "16");
+        .AddArmadilloDefault(level: 2, "Tests:PoolSize", "16")
+        .AddArmadilloDefault(level: 2, "Tests:StrictRecordings", "true");
 }
 
 /// <summary>The default of one setting from a level on.</summary>

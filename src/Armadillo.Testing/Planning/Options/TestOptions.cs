@@ -101,6 +101,18 @@ public sealed class TestOptions
     public bool FailOnAlerts { get; set; }
 
     /// <summary>
+    /// Whether a recording waits for commands that nobody awaits, and shows batches, their implicit transactions, sort orders, limits, and
+    /// the application's own queries of types and settings. This changes snapshots. Default: false; true at level 2.
+    /// </summary>
+    public bool DetailedRecordings { get; set; }
+
+    /// <summary>
+    /// Whether it is a failure to assert on a recording whose statements were all left out, or to read a row count that is unknown.
+    /// Otherwise, the run shows a warning. Default: false; true at level 2.
+    /// </summary>
+    public bool StrictRecordings { get; set; }
+
+    /// <summary>
     /// Whether the application of a <c>WebFixture</c> fails its start or the test when it uses another server of a product that the fixture
     /// provides. Otherwise, the run shows a warning. Default: false; true at level 2.
     /// </summary>

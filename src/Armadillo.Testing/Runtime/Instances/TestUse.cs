@@ -8,6 +8,9 @@ internal sealed class TestUse(string topology)
     /// <summary>Whether tests use it in parallel, so that none of them may disturb an instance.</summary>
     public bool IsShared { get; set; }
 
+    /// <summary>Returns whether at most one test is using it at the moment, even if others may join.</summary>
+    public Func<bool> HasOneUser { get; set; } = static () => true;
+
     /// <summary>Whether its fixture says that the tests share their data.</summary>
     public bool SharesData { get; set; }
 

@@ -2,6 +2,8 @@ using Armadillo.Testing.Instances;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Recordings;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing.Topologies;
 
@@ -14,14 +16,19 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
         ArgumentNullException.ThrowIfNull(action);
         var links = GetLinks(isForOneDatabase: database is not null);
         var scope = CreateScope(links, servers, database);
-        using var recorder = new ActionRecorder(links, scope, options ?? new RecordingOptions());
+        var services = topology.Parts.Services.Provider;
+        var tests = services.GetRequiredService<IOptions<TestOptions>>().Value;
+        var settings = new RecordingSettings(options ?? new RecordingOptions(), tests.DetailedRecordings, tests.StrictRecordings);
+        using var recorder = new ActionRecorder(links, scope, settings);
         await recorder.RunAsync(action, [.. topology.Activity.Hosts]).ConfigureAwait(false);
         if (FindBypass(links, scope) is { } bypass)
         {
             recorder.Kept.AddGap(bypass);
         }
 
-        return recorder.ToRecording(topology.Parts.Secrets);
+        var probes = services.GetServices<KitFunctionProbes>().SelectMany(kit => kit.Create());
+        var functions = await FunctionCatalog.ReadAsync(recorder.Kept.ToList(), probes).ConfigureAwait(false);
+        return recorder.ToRecording(topology.Parts.Secrets, functions);
     }
 
     private static List<LinkTarget> ListTargets(TopologyLinks links, Instance server)
@@ -81,6 +88,7 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
         var withPeers = servers.Where(one => servers.Exists(other => other != one && Dependents.AreRelated(topology, one, other)));
         return new RecordingScope(targets, database)
         {
+            HasOneUser = topology.Parts.Use.HasOneUser,
             Servers = servers.Select(server => server.Name).ToHashSet(),
             ServersWithPeers = withPeers.Select(server => server.Name).ToHashSet(),
         };

@@ -1,5 +1,7 @@
 using System.ComponentModel;
 using Armadillo.Testing.Idle;
+using Armadillo.Testing.Protocols.Dialects;
+using Armadillo.Testing.Recordings;
 using Armadillo.Testing.Records;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -210,6 +212,22 @@ public sealed class KitBuilder<TServer>
             from server in provider.GetRequiredService<KitServers<TServer>>().All
             from instance in getInstances(server)
             select new LockProbe(instance.Name, (session, token) => isWaitingAsync(server, instance, session, token))));
+        return this;
+    }
+
+    /// <summary>Lets a recording ask what the functions in its SQL can do. By default, an unknown function may write.</summary>
+    /// <param name="getInstances">Returns the instances to which clients connect.</param>
+    /// <param name="readAsync">Gets the server, a database, and names in lower case. It returns those that it knows.</param>
+    public KitBuilder<TServer> WithFunctionProbe(
+        Func<TServer, IEnumerable<Instance>> getInstances,
+        Func<TServer, string, IReadOnlyList<string>, CancellationToken, Task<IReadOnlyDictionary<string, FunctionAccess>>> readAsync)
+    {
+        ArgumentNullException.ThrowIfNull(getInstances);
+        ArgumentNullException.ThrowIfNull(readAsync);
+        _services.AddSingleton(provider => new KitFunctionProbes(() =>
+            from server in provider.GetRequiredService<KitServers<TServer>>().All
+            from instance in getInstances(server)
+            select new FunctionProbe(instance.Name, (database, names, token) => readAsync(server, database, names, token))));
         return this;
     }
 

@@ -34,4 +34,10 @@ public sealed class DriverTracing
     /// needs it. Default: none.
     /// </summary>
     public Func<DbConnection, DriverConnection?>? Identify { get; init; }
+
+    /// <summary>
+    /// The names that versions of the driver give OpenTelemetry's counter of pooled connections, in a meter with the
+    /// <see cref="SourceName"/>. Recordings find leaked connections with it. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> ConnectionCounters { get; init; } = [];
 }

@@ -34,6 +34,9 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
     /// <summary>Takes the body, however long it is; null for none.</summary>
     public IBufferWriter<byte>? WholeContent { get; init; }
 
+    /// <summary>Counts the rows in the body; null when it has none.</summary>
+    public JsonRowCounter? Rows { get; init; }
+
     /// <summary>Returns whether a header says where the body ends.</summary>
     public static bool DescribesLength(string header) => header.ToUpperInvariant() is "CONTENT-LENGTH" or "TRANSFER-ENCODING";
 
@@ -130,6 +133,7 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
         var taken = before[..^data.Length];
         var suffixCount = (int)Math.Clamp(scanner.Length - length, 0, taken.Length);
         Content?.Append(taken[..^suffixCount]);
+        Rows?.Append(taken[..^suffixCount]);
         WholeContent?.Write(taken[..^suffixCount]);
         return isComplete;
     }

@@ -209,6 +209,12 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
 
     private ProtocolResponse CreateResponse(ProtocolRequest request, string? body)
     {
+        var response = DescribeResponse(request, body);
+        return _responseBody!.Rows is { } rows ? response with { PageRowCount = rows.Count, MayHaveUncountedRows = true } : response;
+    }
+
+    private ProtocolResponse DescribeResponse(ProtocolRequest request, string? body)
+    {
         var isNumber = int.TryParse(_status, CultureInfo.InvariantCulture, out var status);
         if (_responseBody!.Content is not null && isNumber && protocol!.DescribeResponse(request, status, body) is { } described)
         {
@@ -247,7 +253,8 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         }
 
         var isWanted = request is not null && protocol?.ReadsResponseBody(request) == true;
-        (_status, _responsePart, _responseBody) = (status, Part.Headers, new HttpBody(_responses, keepsText: isWanted));
+        var rows = isWanted && protocol!.FindRowsMember(request!) is { } member ? new JsonRowCounter(member) : null;
+        (_status, _responsePart, _responseBody) = (status, Part.Headers, new HttpBody(_responses, keepsText: isWanted) { Rows = rows });
         return true;
     }
 }

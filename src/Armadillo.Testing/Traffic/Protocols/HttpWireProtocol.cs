@@ -24,6 +24,12 @@ public class HttpWireProtocol : IWireProtocol
     /// <param name="body">Its body; <see langword="null"/> when it is too long or has no known end.</param>
     protected internal virtual ProtocolResponse? DescribeResponse(ProtocolRequest request, int status, string? body) => null;
 
+    /// <summary>
+    /// Returns the member of a JSON response whose elements are its rows, so that they are counted in a body of any size. Default: none.
+    /// </summary>
+    /// <param name="request">A request for which <see cref="ReadsResponseBody"/> has returned <see langword="true"/>.</param>
+    protected internal virtual string? FindRowsMember(ProtocolRequest request) => null;
+
     /// <summary>Returns the database that a request addresses, for the failure points of one database. Default: none.</summary>
     /// <param name="target">The address of the request.</param>
     protected internal virtual string? FindDatabase(HttpRequestTarget target) => null;

@@ -21,6 +21,12 @@ public interface IWireProtocol
     /// </summary>
     bool ClientsSendInBackground => false;
 
+    /// <summary>
+    /// Whether its clients send further requests on a connection without waiting for responses, and let callers ignore responses. A
+    /// detailed recording then waits for late requests. Default: no.
+    /// </summary>
+    bool ClientsPipeline => false;
+
     /// <summary>The requests that belong to no database, so that only a failure point of the whole server can select them.</summary>
     StatementRoles RolesWithoutDatabase => StatementRoles.None;
 

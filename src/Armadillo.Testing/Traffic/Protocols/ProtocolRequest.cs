@@ -135,6 +135,12 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// <summary>The calls and writes through which it may run the code of routines and triggers.</summary>
     internal IReadOnlyList<SqlEntry> SqlEntries { get; init; } = [];
 
+    /// <summary>Whether it has SQL of which the text does not show what it does, such as the call of a function.</summary>
+    internal bool HasUnknownSql { get; init; }
+
+    /// <summary>Whether it is known to be a query of the application, although it resembles those of a driver.</summary>
+    internal bool IsOfApplication { get; set; }
+
     /// <summary>The key with which the receiver of an HTTP request recognizes a copy.</summary>
     internal string? IdempotencyKey { get; set; }
 

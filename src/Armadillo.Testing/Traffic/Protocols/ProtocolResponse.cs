@@ -36,6 +36,16 @@ public sealed record ProtocolResponse(string Text)
     /// </summary>
     public long? RowCount { get; init; } = PrintedResponses.ReadRowCount(Text);
 
+    /// <summary>
+    /// For recordings, the number of returned rows where <see cref="RowCount"/> has none, as in one page of a result. Default: unknown.
+    /// </summary>
+    [JsonIgnore]
+    public long? PageRowCount { get; init; }
+
+    /// <summary>Whether a statement without a count may have rows, so that a recording must not take it for zero. Default: no.</summary>
+    [JsonIgnore]
+    public bool MayHaveUncountedRows { get; init; }
+
     /// <summary>The result if it is one number, such as a counter or a status. Default: a <see cref="Text"/> of digits.</summary>
     public long? Number { get; init; } = PrintedResponses.ReadNumber(Text);
 

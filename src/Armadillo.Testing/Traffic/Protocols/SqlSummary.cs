@@ -88,6 +88,30 @@ internal sealed record SqlSummary(StatementOperation Operation, string Name)
 
     public static bool HasWord(List<string> tokens, string word) => tokens.Contains(word, StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>Returns the functions that may write.</summary>
+    public static IEnumerable<string> ListCalls(List<string> tokens)
+    {
+        var from = tokens.FindIndex(token => token.Equals("FROM", StringComparison.OrdinalIgnoreCase));
+        var hasTable = IsWritingVerb(tokens, 0) || (from >= 0 && GetWord(tokens, from + 2) != "(");
+        for (var index = 1; index + 1 < tokens.Count; index++)
+        {
+            // These words come before a type or an alias, whose parentheses are no call.
+            if (tokens[index + 1] != "(" || !SqlTokens.IsName(tokens[index])
+                || GetWord(tokens, index - 1) is "AS" or ":" or ")" or "WITH" or "RECURSIVE" or "COPY" or "INTO"
+                || (index > 2 && tokens[index - 1] == "." && GetWord(tokens, index - 3) == "INTO"))
+            {
+                continue;
+            }
+
+            var name = tokens[index].TrimStart('"');
+            var isInOwnSchema = index > 1 && tokens[index - 1] == "." && GetWord(tokens, index - 2).TrimStart('"') != "PG_CATALOG";
+            if (isInOwnSchema || (!SqlFunctions.IsHarmless(name, hasTable) && !SqlFunctions.IsLock(name)))
+            {
+                yield return name;
+            }
+        }
+    }
+
     private static SqlSummary OfQuery(List<string> tokens, string verb)
     {
         var isLocking = false;
@@ -123,31 +147,7 @@ internal sealed record SqlSummary(StatementOperation Operation, string Name)
         return new(isLocking ? StatementOperation.Lock : StatementOperation.Read, name);
     }
 
-    /// <summary>Returns the first function that may write.</summary>
-    private static string? FindCall(List<string> tokens)
-    {
-        var from = tokens.FindIndex(token => token.Equals("FROM", StringComparison.OrdinalIgnoreCase));
-        var hasTable = IsWritingVerb(tokens, 0) || (from >= 0 && GetWord(tokens, from + 2) != "(");
-        for (var index = 1; index + 1 < tokens.Count; index++)
-        {
-            // These words come before a type or an alias, whose parentheses are no call.
-            if (tokens[index + 1] != "(" || !SqlTokens.IsName(tokens[index])
-                || GetWord(tokens, index - 1) is "AS" or ":" or ")" or "WITH" or "RECURSIVE" or "COPY" or "INTO"
-                || (index > 2 && tokens[index - 1] == "." && GetWord(tokens, index - 3) == "INTO"))
-            {
-                continue;
-            }
-
-            var name = tokens[index].TrimStart('"');
-            var isInOwnSchema = index > 1 && tokens[index - 1] == "." && GetWord(tokens, index - 2).TrimStart('"') != "PG_CATALOG";
-            if (isInOwnSchema || (!SqlFunctions.IsHarmless(name, hasTable) && !SqlFunctions.IsLock(name)))
-            {
-                return name;
-            }
-        }
-
-        return null;
-    }
+    private static string? FindCall(List<string> tokens) => ListCalls(tokens).FirstOrDefault();
 
     private static string NameWithTarget(List<string> tokens, int verb) => $"{GetWord(tokens, verb)} {FindTarget(tokens, verb)}".TrimEnd();
 

@@ -15,22 +15,31 @@ internal sealed class ActionRecorder : IDisposable
     private static readonly TimeSpan _workerTimeout = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan _workerInterval = TimeSpan.FromMilliseconds(2);
-    private static readonly TimeSpan _lateRequestInterval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan _lateRequestTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TopologyLinks _links;
-    private readonly RecordingOptions _options;
+    private readonly RecordingSettings _settings;
     private readonly WatchedAction _action = new();
     private readonly CallSiteTracker _senders;
     private readonly RecordingObserver _observer;
+    private readonly LateRequests _lateRequests;
+    private readonly PooledConnections _pools;
+    private HashSet<ObservedRequest> _openRequests = [];
+    private long _leakedConnectionCount;
 
-    public ActionRecorder(TopologyLinks links, RecordingScope scope, RecordingOptions options)
+    public ActionRecorder(TopologyLinks links, RecordingScope scope, RecordingSettings settings)
     {
         _links = links;
-        _options = options;
+        _settings = settings;
+        var options = settings.Options;
         Kept = new KeptRequests(options.MaxCount, MaxMebibytes, "Record a shorter action, or raise RecordingOptions.MaxCount.");
         _senders = new CallSiteTracker(findsLines: true, _action);
-        _observer = new RecordingObserver(scope, _senders, Kept);
+        _observer = new RecordingObserver(scope, _senders, Kept)
+        {
+            Holds = options.DetectPipelining ? new PipelineHolds(links) : null,
+            CountsPipelined = settings.IsDetailed,
+        };
+        _lateRequests = new LateRequests(links, _observer, settings);
+        _pools = new PooledConnections(scope);
         _senders.Listen(scope.Targets);
     }
 
@@ -40,18 +49,21 @@ internal sealed class ActionRecorder : IDisposable
     /// <param name="hosts">The applications in the test process that use the servers.</param>
     public async Task RunAsync(Func<Task> action, IReadOnlyList<ApplicationHost> hosts)
     {
-        var separatesWorkers = hosts.Count > 0 && !_options.IncludeBackgroundWork;
+        var separatesWorkers = hosts.Count > 0 && !_settings.Options.IncludeBackgroundWork;
         try
         {
             await PrepareAsync(separatesWorkers ? hosts : []).ConfigureAwait(true);
+            _pools.Start();
             _links.Invoke(() => _observer.IsRecording = true);
             await _action.RunAsync(action).ConfigureAwait(false);
-            await WaitForLateRequestsAsync().ConfigureAwait(false);
+            _observer.Omissions.WereRequestsStillComing = !await _lateRequests.WaitAsync().ConfigureAwait(false);
             _links.Invoke(() => _observer.IsRecording = false);
             if (separatesWorkers)
             {
                 await WaitForTransactionOriginsAsync().ConfigureAwait(false);
             }
+
+            await FindLeaksAsync(hasApplication: hosts.Count > 0).ConfigureAwait(false);
         }
         finally
         {
@@ -60,26 +72,24 @@ internal sealed class ActionRecorder : IDisposable
     }
 
     /// <summary>Returns the requests without the background work.</summary>
-    public RequestRecording ToRecording(SecretMask secrets)
+    public RequestRecording ToRecording(SecretMask secrets, FunctionCatalog functions)
     {
-        var origins = _observer.FindTransactionOrigins();
-        var requests = Kept.ToList().ConvertAll(request => request with { Sender = request.Sender with { Origin = GetOrigin(request) } });
-        return RecordingReader.ReadLater(requests, Kept, secrets);
-
-        WorkOrigin GetOrigin(KeptRequest request)
+        var context = new RecordingContext
         {
-            if (_options.IncludeBackgroundWork || _senders.HasMissedCommand)
-            {
-                return WorkOrigin.Unknown;
-            }
-
-            return request is { Sender.Origin: WorkOrigin.Unknown, Observed.Transaction: { } transaction }
-                ? origins.GetValueOrDefault(transaction)
-                : request.Sender.Origin;
-        }
+            Settings = _settings,
+            Omissions = _observer.Omissions,
+            Functions = functions,
+            OpenRequests = _openRequests,
+            LeakedConnectionCount = _leakedConnectionCount,
+        };
+        return RecordingReader.ReadLater(ListAttributedRequests(), Kept, secrets, context);
     }
 
-    public void Dispose() => _senders.Dispose();
+    public void Dispose()
+    {
+        _pools.Dispose();
+        _senders.Dispose();
+    }
 
     private static async Task WaitWhileAsync(Func<bool> isWaiting)
     {
@@ -90,11 +100,29 @@ internal sealed class ActionRecorder : IDisposable
         }
     }
 
+    private List<KeptRequest> ListAttributedRequests()
+    {
+        var origins = _links.Invoke(_observer.FindTransactionOrigins) ?? _observer.FindTransactionOrigins();
+        return Kept.ToList().ConvertAll(request => request with { Sender = request.Sender with { Origin = GetOrigin(request) } });
+
+        WorkOrigin GetOrigin(KeptRequest request)
+        {
+            if (_settings.Options.IncludeBackgroundWork || _senders.HasMissedCommand)
+            {
+                return WorkOrigin.Unknown;
+            }
+
+            return request is { Sender.Origin: WorkOrigin.Unknown, Observed.Transaction: { } transaction }
+                ? origins.GetValueOrDefault(transaction)
+                : request.Sender.Origin;
+        }
+    }
+
     private async Task PrepareAsync(IReadOnlyList<ApplicationHost> hosts)
     {
         ApplicationThreads.Leave();
         await _links.AddObserverAsync(_observer).ConfigureAwait(false);
-        await WaitForLateRequestsAsync().ConfigureAwait(false);
+        await _lateRequests.WaitAsync().ConfigureAwait(false);
         if (hosts.Count > 0)
         {
             // A worker may have begun a command before there was a listener. It has sent that command when it has left its thread.
@@ -124,22 +152,31 @@ internal sealed class ActionRecorder : IDisposable
         bool HasUnknownOrigin() => open.Except(_observer.FindTransactionOrigins().Keys).Any(transaction => !transaction.HasEnded);
     }
 
-    /// <summary>Nothing shows that a client still has requests in its queue, so this waits until none has arrived for a moment.</summary>
-    private async Task WaitForLateRequestsAsync()
+    /// <summary>A web application disposes the services of a request after its response, and only that may end a transaction.</summary>
+    private async Task FindLeaksAsync(bool hasApplication)
     {
-        if (!ListConnections().Exists(connection => connection.Target.Protocol is { ClientsSendInBackground: true }))
+        var requests = ListAttributedRequests().Where(request => request.Sender.Origin != WorkOrigin.Background)
+            .Select(request => request.Observed).ToList();
+        _leakedConnectionCount = long.MaxValue;
+        if (!HasLeak())
         {
             return;
         }
 
-        var deadline = Deadline.After(_lateRequestTimeout, TimeProvider.System);
-        int count;
-        do
+        await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
+        if (HasLeak() && (hasApplication || ListConnections().Exists(connection => !connection.Target.IsForTests)))
         {
-            count = _links.Invoke(() => _observer.OneWayCount);
-            await Task.Delay(_lateRequestInterval, TimeProvider.System).ConfigureAwait(false);
+            await WaitWhileAsync(HasLeak).ConfigureAwait(false);
         }
-        while (_links.Invoke(() => _observer.OneWayCount) != count && !deadline.HasPassed);
+
+        bool HasLeak()
+        {
+            _openRequests = _links.Invoke(() => OpenTransactions.Find(requests, _observer.NearbyTransactionRequests)) ?? [];
+
+            // The counters do not say who holds a connection.
+            _leakedConnectionCount = _observer.HasSeenWorker ? 0 : Math.Min(_leakedConnectionCount, _pools.CountAdded());
+            return _openRequests.Count > 0 || _leakedConnectionCount > 0;
+        }
     }
 
     private List<ConnectionTap> ListConnections() => _links.Invoke(() => _links.Taps.FindAll(_observer.Covers)) ?? [];

@@ -12,6 +12,9 @@ internal readonly record struct KeptRequest(ObservedRequest Observed, Sender Sen
 {
     /// <summary>The positions of its statements that have hit a failure point; null for all statements.</summary>
     public ImmutableHashSet<int>? HitIndexes { get; init; }
+
+    /// <summary>Whether a driver has traced it as a command, even if the recording ignores its origin.</summary>
+    public bool IsTraced { get; init; }
 }
 
 /// <summary>Keeps requests up to a limit, and the first reason why one is missing. Safe for use from several threads.</summary>

@@ -17,8 +17,22 @@ internal sealed class RecordingObserver(RecordingScope scope, CallSiteTracker se
     /// <summary>Whether the action is running.</summary>
     public bool IsRecording { get; set; }
 
-    /// <summary>The number of requests so far whose clients do not wait for a response.</summary>
-    public int OneWayCount { get; private set; }
+    /// <summary>Null unless the recording detects pipelining.</summary>
+    public PipelineHolds? Holds { get; init; }
+
+    /// <summary>Whether the requests of clients that pipeline are part of <see cref="QueueableCount"/>.</summary>
+    public bool CountsPipelined { get; init; }
+
+    /// <summary>The number of requests so far whose callers need not have waited for a response.</summary>
+    public int QueueableCount { get; private set; }
+
+    /// <summary>Whether a worker has sent anything, including what concerns only its connection.</summary>
+    public bool HasSeenWorker { get; private set; }
+
+    public Omissions Omissions { get; } = new();
+
+    /// <summary>The requests outside of the action that name a transaction.</summary>
+    public List<ObservedRequest> NearbyTransactionRequests { get; } = [];
 
     public bool Watches(LinkTarget target) => scope.Targets.Any(own => own.Port == target.Port);
 
@@ -42,25 +56,26 @@ internal sealed class RecordingObserver(RecordingScope scope, CallSiteTracker se
             return;
         }
 
-        var request = new KeptRequest(observed, senders.Claim(exchange));
+        var sender = senders.Claim(exchange);
+        var request = new KeptRequest(observed, sender) { IsTraced = sender.Origin != WorkOrigin.Unknown };
         var isInScope = HasDatabase(observed.Database) || observed.Request.FurtherDatabases.Any(HasDatabase);
-        if (!isInScope || ConcernsOnlyConnection(observed.Request))
+        HasSeenWorker |= isInScope && sender.Origin == WorkOrigin.Background;
+        if (!isInScope && IsRecording && sender.Origin != WorkOrigin.Background)
         {
-            return;
+            // An HTTP request may be one to the application of a parallel test.
+            var isOfThisTest = sender is { Origin: WorkOrigin.Watched, HttpRequest: null or 0 } || scope.HasOneUser();
+            Omissions.AddOtherDatabase(observed.Request, isOfThisTest);
         }
 
-        if (!observed.Request.HasResponse)
+        // The response to a command that selects the database would otherwise divide the pipeline behind it.
+        if (isInScope && IsRecording && observed.MayBePipelined)
         {
-            OneWayCount++;
+            Holds?.OnRequest(connection);
         }
 
-        if (IsRecording)
+        if (isInScope && !ConcernsOnlyConnection(observed.Request))
         {
-            kept.Add(request);
-        }
-        else if (request.Sender.Origin != WorkOrigin.Unknown)
-        {
-            _nearby.Add(request);
+            Keep(request);
         }
     }
 
@@ -87,6 +102,31 @@ internal sealed class RecordingObserver(RecordingScope scope, CallSiteTracker se
     private static bool ConcernsOnlyConnection(ProtocolRequest request) =>
         request is { Kind: RequestKind.Session, TransactionKey: null }
         && request.Copy().NewStatements.All(statement => statement.Operation == StatementOperation.Session);
+
+    private void Keep(KeptRequest request)
+    {
+        var observed = request.Observed;
+        if (!observed.Request.HasResponse || (observed.MayBePipelined && CountsPipelined))
+        {
+            QueueableCount++;
+        }
+
+        if (IsRecording)
+        {
+            kept.Add(request);
+            return;
+        }
+
+        if (observed.NamedTransaction is not null)
+        {
+            NearbyTransactionRequests.Add(observed);
+        }
+
+        if (request.Sender.Origin != WorkOrigin.Unknown)
+        {
+            _nearby.Add(request);
+        }
+    }
 
     private bool HasDatabase(string? database) => scope.Database is null || database == scope.Database;
 }

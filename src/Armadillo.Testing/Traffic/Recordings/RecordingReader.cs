@@ -1,35 +1,35 @@
 using System.Diagnostics;
 using Armadillo.Testing.CallSites;
+using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Protocols.Injection;
 using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Recordings;
 
-/// <summary>The entries of a recording, with what is known about the rest.</summary>
-/// <param name="Entries">The entries.</param>
-/// <param name="BackgroundCount">The number of statements that were left out as background work.</param>
-/// <param name="UnattributedServers">The servers that have got statements whose callers are unknown.</param>
-internal sealed record RecordingContent(List<SentRequest> Entries, int BackgroundCount, IReadOnlyCollection<string> UnattributedServers);
-
 /// <summary>Turns requests into the entries of a recording. That happens at its first use, so that no connection waits for it.</summary>
-internal sealed class RecordingReader(SecretMask secrets)
+internal sealed class RecordingReader(SecretMask secrets, RecordingContext context)
 {
     /// <summary>An entry reads its statement again when it is needed, which saves memory. That would be slow in a large batch.</summary>
     private const int MaxRereadStatements = 4;
 
-    private readonly StatementShapes _shapes = new(secrets);
+    private readonly StatementShapes _shapes = new(secrets, context.Settings.IsDetailed);
     private readonly RequestOutcomes _outcomes = new();
-    private readonly TransactionNumbers _transactions = new();
+    private readonly TransactionNumbers _transactions = new(numbersBatches: context.Settings.IsDetailed);
     private readonly List<SentRequest> _entries = [];
     private readonly SortedSet<string> _unattributedServers = new(StringComparer.Ordinal);
     private readonly Dictionary<int, List<SentRequest>> _entriesByTransaction = [];
-    private int _backgroundCount;
+    private readonly HiddenAccess _hiddenAccess = new(context.Functions);
+    private readonly Dictionary<object, int> _roundTrips = [];
+    private readonly List<(ObservedRequest Request, SentRequest Entry)> _sources = [];
 
     /// <param name="requests">The requests, with their final origins.</param>
     /// <param name="source">Has the limits, and knows what is missing.</param>
     /// <param name="secrets">The secrets of the topology.</param>
-    public static RequestRecording ReadLater(List<KeptRequest> requests, KeptRequests source, SecretMask secrets)
+    /// <param name="context">Null for the hits of a failure point.</param>
+    public static RequestRecording ReadLater(
+        List<KeptRequest> requests, KeptRequests source, SecretMask secrets, RecordingContext? context = null)
     {
         var (gap, maxCount, limitMessage) = (source.Gap, source.MaxCount, source.LimitMessage);
         return new RequestRecording(() =>
@@ -39,7 +39,7 @@ internal sealed class RecordingReader(SecretMask secrets)
                 throw CreateIncomplete(secrets.Apply(gap));
             }
 
-            return new RecordingReader(secrets).Read(requests, maxCount, limitMessage);
+            return new RecordingReader(secrets, context ?? new RecordingContext()).Read(requests, maxCount, limitMessage);
         });
     }
 
@@ -60,24 +60,45 @@ internal sealed class RecordingReader(SecretMask secrets)
             ? StatementOutcome.Uncounted
             : outcome;
 
+    private static bool MayHaveUncountedRows(RequestOutcome outcome, RequestStatement statement) => outcome.Answered.Response switch
+    {
+        _ when statement.ControlsTransaction => false,
+        null => outcome.Answered.Request.HasResponse && statement.Operation == StatementOperation.Read,
+        { MayHaveUncountedRows: true } => true,
+
+        // The response has one count for several statements.
+        var response => !outcome.ProvesCount && response.RowCount > 0,
+    };
+
     private RecordingContent Read(List<KeptRequest> requests, int maxCount, string limitMessage)
     {
         foreach (var request in requests)
         {
             Add(request);
-            if (_entries.Count + _backgroundCount > maxCount)
+            if (_entries.Count + context.Omissions.BackgroundCount > maxCount)
             {
                 throw CreateIncomplete(limitMessage);
             }
         }
 
-        return new RecordingContent(_entries, _backgroundCount, _unattributedServers);
+        if (context.Settings.IsDetailed)
+        {
+            NumberBatches();
+        }
+
+        var isUnexpectedlyEmpty = _entries.Count == 0 && !context.Settings.Options.AllowEmpty;
+        var open = _sources.Where(source => context.OpenRequests?.Contains(source.Request) == true).Select(source => source.Entry);
+        return new RecordingContent(_entries, _unattributedServers, context)
+        {
+            Doubts = [.. context.Omissions.ListDoubts(isUnexpectedlyEmpty)],
+            OpenEntries = [.. open],
+        };
     }
 
     private void Add(KeptRequest kept)
     {
         var parsed = new RequestStatements(kept.Observed.Request);
-        if (kept.HitIndexes is null && (DriverQueries.Include(parsed.Request) || DriverQueries.IsLookup(parsed.Request)))
+        if (kept.HitIndexes is null && LeavesOutAsDriverQuery(kept, parsed.Request))
         {
             return;
         }
@@ -85,7 +106,7 @@ internal sealed class RecordingReader(SecretMask secrets)
         var statements = parsed.Indexes.ConvertAll(index => parsed.Request.NewStatements[index]);
         if (kept.Sender.Origin == WorkOrigin.Background)
         {
-            _backgroundCount += statements.Count(statement => statement.Operation != StatementOperation.Session);
+            context.Omissions.BackgroundCount += statements.Count(statement => statement.Operation != StatementOperation.Session);
             return;
         }
 
@@ -111,11 +132,11 @@ internal sealed class RecordingReader(SecretMask secrets)
         var (observed, sender) = kept;
         var index = parsed.Indexes[position];
         var statement = parsed.Request.NewStatements[index];
-        var isBatch = parsed.Indexes.Count > MaxRereadStatements;
+        var keepsStatements = parsed.Indexes.Count > MaxRereadStatements || parsed.Request.IsOfApplication;
         var isAnswered = outcome.Answered is { Response: not null, IsDeferred: false };
-
-        // A call to a stub has no tables, and so hides none.
-        var isStub = parsed.IsOneCall && observed.Database is null;
+        var access = FindHiddenAccess(observed, parsed, index);
+        var readOnly = access is FunctionAccess.None or FunctionAccess.Read ? AsReadOnly(statement, access.Value) : null;
+        _roundTrips.TryAdd(observed.RoundTrip, _roundTrips.Count + 1);
         var shape = _shapes.Get(parsed.Request, statement, observed.Database);
         List<SentRequest>? siblings = null;
         if (transaction is { } number && !_entriesByTransaction.TryGetValue(number, out siblings))
@@ -123,22 +144,99 @@ internal sealed class RecordingReader(SecretMask secrets)
             siblings = _entriesByTransaction[number] = [];
         }
 
-        _entries.Add(new SentRequest(observed.Server, isBatch ? parsed.Request : observed.Request, index, keepsStatements: isBatch)
+        _entries.Add(new SentRequest(observed.Server, keepsStatements ? parsed.Request : observed.Request, index, keepsStatements)
         {
+            Context = context,
+            ReadOnlyStatement = readOnly,
+            RoundTrip = _roundTrips[observed.RoundTrip],
+            MayBePipelined = observed.MayBePipelined,
+            PageRowCount = parsed.Indexes.Count == 1 ? observed.Response?.PageRowCount : null,
+            MayHaveUncountedRows = MayHaveUncountedRows(outcome, statement),
             Shape = parsed.IsCut(index) ? shape with { Text = shape.Text + SecretMask.CutMark } : shape,
-            Outcome = WithMeaningfulCount(outcome.Outcomes[position], statement),
+            Outcome = WithMeaningfulCount(outcome.Outcomes[position], readOnly ?? statement),
             Transaction = transaction,
             TransactionEntries = siblings ?? (IReadOnlyList<SentRequest>)[],
             Duration = isAnswered ? Stopwatch.GetElapsedTime(observed.ArrivalTimestamp, outcome.Answered.ResponseTimestamp) : null,
             Site = sender.Site,
             CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction,
-            IsOpaque = parsed.IsCut(index)
-                || (statement is { Operation: StatementOperation.Unknown, ControlsTransaction: false } && !isStub),
+            IsOpaque = access is FunctionAccess.Read or FunctionAccess.Write
+                || readOnly is { Operation: StatementOperation.Unknown, Routine: not null, Tables: [] },
         });
         siblings?.Add(_entries[^1]);
+        _sources.Add((observed, _entries[^1]));
         if (sender.Origin == WorkOrigin.Unknown)
         {
             _unattributedServers.Add(observed.Server);
+        }
+    }
+
+    private bool LeavesOutAsDriverQuery(KeptRequest kept, ProtocolRequest request)
+    {
+        if (!DriverQueries.Include(request) && !DriverQueries.IsLookup(request))
+        {
+            return false;
+        }
+
+        var isOfApplication = kept.IsTraced && DriverQueries.IsOfApplicationIfTraced(request);
+        if (isOfApplication && context.Settings.IsDetailed)
+        {
+            request.IsOfApplication = true;
+            return false;
+        }
+
+        if (isOfApplication && kept.Sender.Origin != WorkOrigin.Background)
+        {
+            context.Omissions.OwnQuery ??= GetOutline();
+        }
+        else if (!isOfApplication && DriverQueries.IsUnfamiliarTypeQuery(request))
+        {
+            context.Omissions.UnattributedQuery ??= GetOutline();
+        }
+
+        return true;
+
+        string GetOutline() => _shapes.Get(request, request.NewStatements[0], kept.Observed.Database).Outline;
+    }
+
+    /// <returns>Null for a statement that shows what it does.</returns>
+    private FunctionAccess? FindHiddenAccess(ObservedRequest observed, RequestStatements parsed, int index)
+    {
+        if (parsed.IsCut(index))
+        {
+            return FunctionAccess.Write;
+        }
+
+        // A call to a stub has no tables, and so hides none.
+        var isStub = parsed.IsOneCall && observed.Database is null;
+        var statements = parsed.Request.NewStatements;
+        if (isStub || statements[index] is not { Operation: StatementOperation.Unknown, ControlsTransaction: false })
+        {
+            return null;
+        }
+
+        return _hiddenAccess.Find(observed, statements[index], statements.ElementAtOrDefault(index + 1));
+    }
+
+    private RequestStatement AsReadOnly(RequestStatement statement, FunctionAccess access)
+    {
+        var isQuery = statement.Routine is not null || access == FunctionAccess.Read;
+        var operation = isQuery && context.Settings.IsDetailed ? StatementOperation.Read : statement.Operation;
+        return statement with { IsReadOnly = true, Operation = operation };
+    }
+
+    /// <summary>Whether separate requests share a round trip may depend on timing, which a snapshot must not.</summary>
+    private void NumberBatches()
+    {
+        var detectsPipelining = context.Settings.Options.DetectPipelining;
+        var batches = _sources.GroupBy(
+            source => source.Request.MayBePipelined && detectsPipelining ? source.Request.RoundTrip : source.Request,
+            source => source.Entry);
+        foreach (var (index, batch) in batches.Where(batch => batch.Count() > 1).Index())
+        {
+            foreach (var entry in batch)
+            {
+                entry.Batch = index + 1;
+            }
         }
     }
 }

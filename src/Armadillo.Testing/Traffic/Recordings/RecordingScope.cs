@@ -7,6 +7,9 @@ namespace Armadillo.Testing.Recordings;
 /// <param name="Database">The recorded database; null for all.</param>
 internal sealed record RecordingScope(IReadOnlyList<LinkTarget> Targets, string? Database)
 {
+    /// <summary>Returns whether no other test is using the servers at the moment.</summary>
+    public required Func<bool> HasOneUser { get; init; }
+
     /// <summary>The names of the instances that are no applications.</summary>
     public required IReadOnlySet<string> Servers { get; init; }
 

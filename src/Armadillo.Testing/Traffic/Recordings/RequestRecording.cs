@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Globalization;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.RequestFailures;
@@ -17,15 +16,17 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     internal RequestRecording(Func<RecordingContent> read) => _content = new Lazy<RecordingContent>(read);
 
     /// <summary>The number of entries.</summary>
-    public int Count => Entries.Count;
+    public int Count => WarnOfDoubts().Entries.Count;
 
     /// <summary>The number of statements that were left out, because an application's background work has sent them.</summary>
-    public int BackgroundCount => _content.Value.BackgroundCount;
+    public int BackgroundCount => Content.Context.Omissions.BackgroundCount;
 
     /// <summary>Whether the caller of an entry is not known, so that the recording has everything from that client.</summary>
-    public bool MayIncludeBackgroundWork => _content.Value.UnattributedServers.Count > 0;
+    public bool MayIncludeBackgroundWork => Content.UnattributedServers.Count > 0;
 
-    private List<SentRequest> Entries => _content.Value.Entries;
+    internal RecordingContent Content => _content.Value;
+
+    private List<SentRequest> Entries => Content.Entries;
 
     /// <summary>The entry at a position.</summary>
     /// <param name="index">The position, from 0.</param>
@@ -39,6 +40,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     public RequestRecording Where(Requests requests)
     {
         ArgumentNullException.ThrowIfNull(requests);
+        CheckDoubts();
         ThrowIfUndecidable(requests);
         WarnIfMisspelled(requests);
         var selected = Entries.FindAll(entry => entry.IsSelectedBy(requests));
@@ -62,18 +64,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     /// <param name="count">The limit, 0 or more.</param>
     /// <param name="requests">The entries that count. A procedure counts as a read and as a write. Default: all.</param>
     /// <exception cref="RequestAssertionException">There are more.</exception>
-    public void AssertAtMost(int count, Requests? requests = null)
-    {
-        ArgumentOutOfRangeException.ThrowIfNegative(count);
-        var counted = ListCounted(requests);
-        if (counted.Count > count)
-        {
-            var subject = requests is null ? "statements" : $"statements ({requests})";
-            var heading = string.Create(
-                CultureInfo.InvariantCulture, $"Too many {subject}: expected at most {count}, found {counted.Count}.");
-            throw new RequestAssertionException(Describe(heading, counted, requests));
-        }
-    }
+    public void AssertAtMost(int count, Requests? requests = null) => RecordingCounter.ForStatements(this).AssertAtMost(count, requests);
 
     /// <summary>
     /// Fails if a server has got a statement more than once, with the same or with other values. Begins, commits, rollbacks and the fetches
@@ -81,21 +72,14 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     /// </summary>
     /// <inheritdoc cref="AssertAtMost" path="/param[@name='requests']"/>
     /// <exception cref="RequestAssertionException">A statement is repeated.</exception>
-    public void AssertNoRepeats(Requests? requests = null)
-    {
-        var repeated = RecordingText.Group(ListCounted(requests).Where(entry => entry.CanBeRepetition))
-            .Where(group => group.Count > 1).SelectMany(group => group).ToList();
-        if (repeated.Count > 0)
-        {
-            throw new RequestAssertionException(Describe("These statements are repeated:", repeated, requests));
-        }
-    }
+    public void AssertNoRepeats(Requests? requests = null) =>
+        RecordingCounter.ForStatements(this).AssertNoRepeats(maxOccurrences: 1, requests);
 
     /// <summary>Returns one line for each entry. The text has no values, durations or lines of source, so it suits a snapshot.</summary>
-    public override string ToString() => RecordingText.List(_content.Value);
+    public override string ToString() => RecordingText.List(WarnOfDoubts());
 
     /// <inheritdoc/>
-    public IEnumerator<SentRequest> GetEnumerator() => Entries.GetEnumerator();
+    public IEnumerator<SentRequest> GetEnumerator() => WarnOfDoubts().Entries.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -113,17 +97,9 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
         return tables.Contains(wanted) ? null : tables.Find(table => Spelling.GetEditDistance(table, wanted) <= maxDistance);
     }
 
-    /// <summary>No failure, because a test may assert that one of two similar tables is not used.</summary>
-    private void WarnIfMisspelled(Requests requests)
+    internal List<SentRequest> ListCounted(Requests? requests)
     {
-        if (FindSimilarTable(requests) is { } similar)
-        {
-            ConsoleLine.WriteAlways($"[armadillo] warning: a recording has no {requests}, but has the similar name {similar}");
-        }
-    }
-
-    private List<SentRequest> ListCounted(Requests? requests)
-    {
+        CheckDoubts();
         if (requests is null)
         {
             return Entries;
@@ -132,6 +108,40 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
         ThrowIfUndecidable(requests);
         WarnIfMisspelled(requests);
         return Entries.FindAll(entry => entry.MightBeSelectedBy(requests));
+    }
+
+    internal string Describe(string heading, List<SentRequest> entries, Requests? requests) =>
+        RecordingText.DescribeFailure(heading, Content with { Entries = entries }, requests);
+
+    /// <summary>Fails or warns if an assertion might pass only because statements were left out.</summary>
+    internal void CheckDoubts()
+    {
+        if (Content.Context.Settings.IsStrict && Content.Doubts.Any(doubt => doubt.CanFail))
+        {
+            throw new RequestAssertionException(string.Join('\n', Content.Doubts.Select(doubt => doubt.Text)));
+        }
+
+        WarnOfDoubts();
+    }
+
+    /// <summary>The assertions of a test framework only read the list, which must stay possible.</summary>
+    private RecordingContent WarnOfDoubts()
+    {
+        foreach (var doubt in Content.Doubts)
+        {
+            Content.Context.Warnings.Add(doubt.Text);
+        }
+
+        return Content;
+    }
+
+    /// <summary>No failure, because a test may assert that one of two similar tables is not used.</summary>
+    private void WarnIfMisspelled(Requests requests)
+    {
+        if (FindSimilarTable(requests) is { } similar)
+        {
+            ConsoleLine.WriteAlways($"[armadillo] warning: a recording has no {requests}, but has the similar name {similar}");
+        }
     }
 
     /// <summary>An assertion about a selection that cannot match could never fail.</summary>
@@ -152,10 +162,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
 
     private RequestRecording With(List<SentRequest> entries)
     {
-        var content = _content.Value with { Entries = entries };
+        var content = Content with { Entries = entries };
         return new RequestRecording(() => content);
     }
-
-    private string Describe(string heading, List<SentRequest> entries, Requests? requests) =>
-        RecordingText.DescribeFailure(heading, _content.Value with { Entries = entries }, requests);
 }

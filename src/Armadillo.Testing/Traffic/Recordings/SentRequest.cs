@@ -33,10 +33,16 @@ public sealed class SentRequest
     /// The statement with its source, tables and values, in which nothing is hidden. For an HTTP request with several documents, it is that
     /// of the first.
     /// </summary>
-    public RequestStatement Statement => Request.NewStatements[_index];
+    public RequestStatement Statement => ReadOnlyStatement ?? Request.NewStatements[_index];
 
     /// <summary>The number of its transaction within the recording, from 1; <see langword="null"/> if it commits by itself.</summary>
     public int? Transaction { get; internal init; }
+
+    /// <summary>
+    /// The number of its round trip within the recording, from 1. Statements share one if the client has sent them on one connection
+    /// without waiting for a response. For a client that pipelines, see <see cref="RecordingOptions.DetectPipelining"/>.
+    /// </summary>
+    public int RoundTrip { get; internal init; }
 
     /// <summary>
     /// The time from its arrival at the link to the response, which the statements of a batch share; <see langword="null"/> without a
@@ -50,13 +56,31 @@ public sealed class SentRequest
     /// <summary>
     /// The number of rows, documents or values that it has changed, or else returned; <see langword="null"/> if the response does not say.
     /// </summary>
-    public long? RowCount => Outcome.RowCount;
+    /// <exception cref="InvalidOperationException">Its rows could not be counted, and <c>Tests:StrictRecordings</c> is on.</exception>
+    public long? RowCount => Outcome.RowCount ?? PageRowCount ?? ReportUnknownCount();
 
     /// <summary>Whether the server has not run it, for example because an earlier statement of its batch has failed.</summary>
     public bool WasSkipped => Outcome.WasSkipped;
 
     /// <summary>The line that has sent it, such as <c>Orders.cs:41</c>; <see langword="null"/> if that is not known.</summary>
     public string? SourceLine => Site?.Label;
+
+    internal RecordingContext Context { get; init; } = null!;
+
+    /// <summary>Replaces the statement of the request if that has turned out to write nothing.</summary>
+    internal RequestStatement? ReadOnlyStatement { get; init; }
+
+    /// <summary>The number of its batch in a detailed recording; null for a statement that was sent alone.</summary>
+    internal int? Batch { get; set; }
+
+    /// <inheritdoc cref="IWireProtocol.ClientsPipeline"/>
+    internal bool MayBePipelined { get; init; }
+
+    /// <inheritdoc cref="ProtocolResponse.PageRowCount"/>
+    internal long? PageRowCount { get; init; }
+
+    /// <inheritdoc cref="ProtocolResponse.MayHaveUncountedRows"/>
+    internal bool MayHaveUncountedRows { get; init; }
 
     internal StatementShape Shape { get; init; } = null!;
 
@@ -72,17 +96,22 @@ public sealed class SentRequest
     /// <summary>The entries of its transaction, including itself.</summary>
     internal IReadOnlyList<SentRequest> TransactionEntries { get; init; } = [];
 
+    private StatementOutcome ShownOutcome =>
+        Context.Settings.IsDetailed ? Outcome with { RowCount = Outcome.RowCount ?? PageRowCount } : Outcome;
+
     private ProtocolRequest Request => _keepsStatements ? _request : _request.Copy();
 
     /// <summary>Returns a line that is the same in every run, for example <c>db: DELETE FROM orders WHERE id = ? [1 row]</c>.</summary>
     public override string ToString()
     {
         var line = new StringBuilder(Server);
-        if (Transaction is { } number)
+        line.Append((Transaction, Batch) switch
         {
-            line.Append(CultureInfo.InvariantCulture, $" (transaction {number})");
-        }
-
+            (null, null) => "",
+            (_, null) => string.Create(CultureInfo.InvariantCulture, $" (transaction {Transaction})"),
+            (null, _) => string.Create(CultureInfo.InvariantCulture, $" (batch {Batch})"),
+            _ => string.Create(CultureInfo.InvariantCulture, $" (transaction {Transaction}, batch {Batch})"),
+        });
         line.Append(": ").Append(Text);
         return DescribeOutcome() is { } outcome ? $"{line} [{outcome}]" : line.ToString();
     }
@@ -97,11 +126,29 @@ public sealed class SentRequest
     {
         var request = Request;
         return request.HttpTarget is null
-            ? matches(request, request.NewStatements[_index])
+            ? matches(request, ReadOnlyStatement ?? request.NewStatements[_index])
             : request.NewStatements.Any(statement => matches(request, statement));
     }
 
-    private string? DescribeOutcome() => Outcome switch
+    /// <summary>A sum or a comparison would take null for no rows.</summary>
+    private long? ReportUnknownCount()
+    {
+        if (MayHaveUncountedRows && Outcome is { ErrorCode: null, WasSkipped: false })
+        {
+            var message = $"The row count of '{Shape.Outline}' is unknown, because no response has shown it. "
+                + "To check the other rows, leave the statement out with Where or Except.";
+            if (Context.Settings.IsStrict)
+            {
+                throw new InvalidOperationException(message);
+            }
+
+            Context.Warnings.Add(message);
+        }
+
+        return null;
+    }
+
+    private string? DescribeOutcome() => ShownOutcome switch
     {
         { ErrorCode: { } code } => $"error {code}",
         { WasSkipped: true } => "skipped",

@@ -7,10 +7,14 @@ namespace Armadillo.Testing.Recordings;
 /// <summary>A statement without its values.</summary>
 /// <param name="Text">All of it.</param>
 /// <param name="Outline">What a message shows.</param>
-internal sealed record StatementShape(string Text, string Outline);
+internal sealed record StatementShape(string Text, string Outline)
+{
+    /// <summary>What tells it from other statements with the same text; null when the text has everything.</summary>
+    public string? Details { get; init; }
+}
 
 /// <summary>Writes the statements of a recording without values and secrets, and keeps each text once.</summary>
-internal sealed class StatementShapes(SecretMask secrets)
+internal sealed class StatementShapes(SecretMask secrets, bool isDetailed)
 {
     private const int MaxOutlineLength = 300;
 
@@ -25,8 +29,14 @@ internal sealed class StatementShapes(SecretMask secrets)
             return GetOfSql(source, statement.Dialect, database);
         }
 
+        if (isDetailed && statement.DetailedShape is { } detailed)
+        {
+            return Get(detailed, outline: detailed);
+        }
+
         var text = statement.Shape ?? (request.HttpTarget is { } target ? Describe(target, database) : request.Name);
-        return Get(text, outline: text);
+        var shape = Get(text, outline: text);
+        return statement.DetailedShape is { } details ? shape with { Details = Get(details, outline: details).Text } : shape;
     }
 
     private StatementShape GetOfSql(string source, SqlDialect dialect, string? database)

@@ -4,7 +4,8 @@ using Armadillo.Testing.Protocols;
 namespace Armadillo.Testing.Recordings;
 
 /// <summary>Numbers the transactions of a recording from 1, because the ids of servers change from run to run.</summary>
-internal sealed class TransactionNumbers
+/// <param name="numbersBatches">Whether an atomic batch counts as a transaction.</param>
+internal sealed class TransactionNumbers(bool numbersBatches)
 {
     private readonly Dictionary<object, int> _numbers = [];
 
@@ -26,7 +27,7 @@ internal sealed class TransactionNumbers
     public object?[] FindKeys(ObservedRequest answered, List<RequestStatement> statements)
     {
         var keys = new object?[statements.Count];
-        if ((answered.Request.TransactionKey ?? answered.Request.TransactionId ?? answered.Response?.TransactionId) is { } named)
+        if (answered.NamedTransaction is { } named)
         {
             Array.Fill(keys, named);
             return keys;
@@ -53,6 +54,11 @@ internal sealed class TransactionNumbers
                 open ??= new object();
             }
 
+            if (open is null && numbersBatches && BeginsAtomicBatch(statements, index))
+            {
+                open = new object();
+            }
+
             keys[index] = open;
             if (IsEnd(statement))
             {
@@ -68,6 +74,12 @@ internal sealed class TransactionNumbers
 
         return keys;
     }
+
+    /// <summary>See https://www.postgresql.org/docs/current/protocol-flow.html#PROTOCOL-FLOW-MULTI-STATEMENT.</summary>
+    private static bool BeginsAtomicBatch(List<RequestStatement> statements, int index) =>
+        statements[index] is { IsSql: true, Dialect.HasAtomicBatches: true, ControlsTransaction: false }
+        && statements[index].Operation != StatementOperation.Session
+        && statements.Skip(index + 1).Any(statement => statement.Operation != StatementOperation.Session);
 
     private static bool IsEnd(RequestStatement statement) =>
         statement.Operation is StatementOperation.Commit or StatementOperation.Rollback;

@@ -6,6 +6,8 @@ internal sealed class TestMark(TopologyLease lease) : TestStep
     public override Task BeginAsync()
     {
         lease.TestBed.NoteTestBegun();
+        var access = lease.TestBed.Access;
+        lease.Topology.Parts.Use.HasOneUser = () => access.HasOneHolder;
         lease.Topology.Events.CurrentTest = lease.IsShared ? null : lease.Run.Test.DisplayName;
         lease.Topology.Events.Append(new TestStarted { Test = lease.Run.Test.DisplayName });
         return Task.CompletedTask;

@@ -69,7 +69,10 @@ internal sealed class ConnectionTap
 
     public bool WantsRequests => !IsFrozen && _requests.WantsData;
 
-    public bool WantsResponses => !IsFrozen && _responses.WantsData;
+    /// <summary>The number of recordings for which the responses stay in the socket.</summary>
+    public int ResponseHoldCount { get; set; }
+
+    public bool WantsResponses => !IsFrozen && ResponseHoldCount == 0 && _responses.WantsData;
 
     private IEnumerable<WireExchange> Unfinished => _requests.Undelivered.Concat(_responses.Unforwarded);
 
@@ -118,6 +121,7 @@ internal sealed class ConnectionTap
         {
             _requests.Output.End(kind);
             _responses.ReportFarewell();
+            Observation.Transaction?.IsAbandoned = true;
         }
         else if (kind != LinkChunkKind.Data)
         {

@@ -18,6 +18,15 @@ internal sealed class ObservedRequest(string server, string? database, ProtocolR
 
     public long ArrivalTimestamp { get; } = Stopwatch.GetTimestamp();
 
+    /// <summary>The same for the requests that a client has begun to send before anything more came from the server.</summary>
+    public required object RoundTrip { get; init; }
+
+    /// <inheritdoc cref="IWireProtocol.ClientsPipeline"/>
+    public bool MayBePipelined { get; init; }
+
+    /// <summary>Identifies its transaction, if requests or responses name that; otherwise null.</summary>
+    public object? NamedTransaction => request.TransactionKey ?? request.TransactionId ?? Response?.TransactionId;
+
     public ProtocolResponse? Response { get; set; }
 
     public long ResponseTimestamp { get; set; }
@@ -42,4 +51,7 @@ internal sealed class ObservedRequest(string server, string? database, ProtocolR
 internal sealed class ConnectionTransaction
 {
     public bool HasEnded { get; set; }
+
+    /// <summary>Whether the client has closed the connection, so that the server is about to end the transaction.</summary>
+    public bool IsAbandoned { get; set; }
 }

@@ -24,6 +24,11 @@ internal sealed class TapObservation
     private ObservedRequest? _last;
     private bool _lacksDetails;
 
+    /// <summary>Null when the server was the last to send.</summary>
+    private object? _openRoundTrip;
+
+    private object _roundTripOfRequest = new();
+
     public bool HasObservers => !_observers.IsEmpty;
 
     public bool NeedsCaller { get; private set; }
@@ -40,6 +45,11 @@ internal sealed class TapObservation
     /// <summary>Notes that the reader has just begun to keep details.</summary>
     /// <param name="isWithinRequest">Whether it has read a part of a request without them.</param>
     public void Restart(bool isWithinRequest) => _lacksDetails = isWithinRequest;
+
+    /// <summary>The first byte decides, because a long request may overlap with the response to the one before it.</summary>
+    public void OnRequestBegun() => _roundTripOfRequest = _openRoundTrip ??= new object();
+
+    public void OnServerData() => _openRoundTrip = null;
 
     /// <param name="exchange">The request as gates and failure points see it.</param>
     /// <param name="request">The request as the reader has returned it.</param>
@@ -61,6 +71,8 @@ internal sealed class TapObservation
 
         var observed = new ObservedRequest(exchange.Connection.Target.Server, exchange.Database, request.CopyForRecording(), size)
         {
+            RoundTrip = request.HasResponse || request.IsDeferred ? _roundTripOfRequest : new object(),
+            MayBePipelined = exchange.Connection.Target.Protocol is { ClientsPipeline: true },
             Transaction = Transaction,
             ContinuesTransaction = Transaction is not null,
         };

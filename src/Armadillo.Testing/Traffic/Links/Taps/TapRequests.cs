@@ -47,6 +47,11 @@ internal sealed class TapRequests(ConnectionTap tap, TapInterference interferenc
     /// <returns>The number of bytes that were read.</returns>
     public int Read(ReadOnlySpan<byte> data)
     {
+        if (_size == 0)
+        {
+            tap.Observation.OnRequestBegun();
+        }
+
         var rest = data;
         ProtocolRequest? request;
         (tap.Reader as OpaqueReader)?.FindsTurns = tap.Gate?.NeedsTurns(tap) ?? false;

@@ -59,6 +59,7 @@ internal sealed class TapResponses(ConnectionTap tap, TapInterference interferen
     /// <returns>The number of bytes that were read.</returns>
     public int Read(ReadOnlySpan<byte> data)
     {
+        tap.Observation.OnServerData();
         var rest = data;
         var pending = Pending;
         ProtocolResponse? response;

@@ -12,7 +12,7 @@ internal static class DriverQueries
     public static bool Include(ProtocolRequest request)
     {
         var statements = request.NewStatements;
-        return statements.Count <= MaxStatements && statements.All(WritesNoTable)
+        return !request.IsOfApplication && statements.Count <= MaxStatements && statements.All(WritesNoTable)
             && (LoadTypes(statements) || (statements.Any(AsksForSetting) && statements.All(statement => statement.Tables.Count == 0)));
     }
 
@@ -20,6 +20,17 @@ internal static class DriverQueries
     public static bool IsLookup(ProtocolRequest request) =>
         request.NewStatements is [{ IsSql: true, Tables: [{ Kind: TableAccessKind.Read }], Source: { } source }]
         && Array.Exists(_lookups, table => source.Contains($"FROM {table} ", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>
+    /// Returns whether a request that looks like a driver's is the application's if the driver has traced it as a command. Drivers do not
+    /// trace how they connect, apart from Npgsql's batch that asks for the role of a server, which has a SHOW.
+    /// </summary>
+    public static bool IsOfApplicationIfTraced(ProtocolRequest request) => request.NewStatements.All(
+        statement => statement.Operation != StatementOperation.Session && (Include(request) || statement.Tables.Any(IsCatalog)));
+
+    /// <summary>Returns whether a request reads types, and lacks the column by which Npgsql's own query is known.</summary>
+    public static bool IsUnfamiliarTypeQuery(ProtocolRequest request) => request.NewStatements.Any(ReadsTypes)
+        && !request.NewStatements.Any(statement => statement.Source?.Contains("elemtypoid", StringComparison.Ordinal) == true);
 
     private static bool LoadTypes(IReadOnlyList<RequestStatement> statements) =>
         statements.Any(ReadsTypes) && statements.All(statement => statement.Tables.Count == 0 || statement.Tables.Any(IsCatalog));

@@ -244,7 +244,7 @@ public sealed class Requests
             NamesData = true,
             Table = isPattern ? null : pattern.PlainName,
             Unqualified = pattern.PlainName == name ? null : Accessing(pattern.PlainName, isWrite),
-            MightSelectOpaque = static (_, _) => true,
+            MightSelectOpaque = (_, statement) => !(isWrite && statement.IsReadOnly),
         };
 
         bool Matches(ProtocolRequest request, RequestStatement statement)

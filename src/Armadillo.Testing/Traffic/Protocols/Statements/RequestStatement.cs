@@ -41,6 +41,9 @@ public sealed record RequestStatement(StatementOperation Operation)
     /// </summary>
     public string? Shape { get; init; }
 
+    /// <summary>The <see cref="Shape"/> with options such as a sort order, for detailed recordings. Default: none.</summary>
+    public string? DetailedShape { get; init; }
+
     /// <summary>Whether the statement fetches further results of an earlier one, and so is no repetition. Default: no.</summary>
     public bool ContinuesCursor { get; init; }
 
@@ -55,6 +58,9 @@ public sealed record RequestStatement(StatementOperation Operation)
 
     /// <summary>Whether it is a step of a distributed transaction, whose operation sweeps treat as unknown.</summary>
     internal bool IsXa { get; init; }
+
+    /// <summary>Whether a recording has found that it writes no lasting data, although its text alone does not show that.</summary>
+    internal bool IsReadOnly { get; init; }
 
     internal bool ControlsTransaction =>
         IsXa || Operation is StatementOperation.Begin or StatementOperation.Commit or StatementOperation.Rollback;

@@ -1,0 +1,37 @@
+using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Protocols.Dialects;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Records;
+
+/// <summary>Asks the server which functions can write. See https://www.postgresql.org/docs/current/xfunc-volatility.html.</summary>
+internal static class PostgresFunctions
+{
+    /// <summary>
+    /// A name stands for all its overloads in all schemas. A compiled function that is parallel safe cannot write even if it is volatile,
+    /// as generators of UUIDs are. Of the stable built-in functions, only those that export XML read tables.
+    /// </summary>
+    private const string Query = """
+        SELECT lower(proname::text), max(CASE
+            WHEN provolatile = 'i' THEN 0
+            WHEN provolatile = 'v' AND NOT (proparallel = 's' AND lanname IN ('internal', 'c')) THEN 2
+            WHEN pronamespace = 'pg_catalog'::regnamespace AND proname !~ '_to_xml' THEN 0
+            ELSE 1 END)
+        FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language l ON l.oid = prolang
+        WHERE lower(proname::text) = ANY ($1) GROUP BY 1
+        """;
+
+    public static IEnumerable<Instance> ListInstances(PostgresServer server) =>
+        new[] { server.Instance, server.PgBouncer }.OfType<Instance>().Concat(server.Replicas.Select(replica => replica.Instance));
+
+    public static async Task<IReadOnlyDictionary<string, FunctionAccess>> ReadAsync(
+        PostgresServer server, string database, IReadOnlyList<string> names, CancellationToken cancellationToken)
+    {
+        using var source = NpgsqlDataSource.Create(server.Access.CreateResetBuilder(database));
+        using var command = source.CreateCommand(Query);
+        command.Parameters.Add(new NpgsqlParameter { Value = names.ToArray() });
+        var rows = await command.ReadRowsAsync(row => (row.GetString(0), (FunctionAccess)row.GetInt32(1)), cancellationToken)
+            .ConfigureAwait(false);
+        return rows.ToDictionary();
+    }
+}

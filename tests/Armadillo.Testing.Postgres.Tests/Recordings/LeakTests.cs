@@ -1,0 +1,51 @@
+using Armadillo.Testing.Recordings;
+using Armadillo.Testing.RequestFailures;
+using Npgsql;
+using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;
+
+namespace Armadillo.Testing.Postgres.Tests.Recordings;
+
+public sealed class LeakTests(TestDatabase database) : IClassFixture<StrictShop>
+{
+    [Fact]
+    public async Task Only_the_action_that_has_begun_a_transaction_has_left_it_open()
+    {
+        await using var connection = await database.DataSource.OpenConnectionAsync();
+
+        var beginning = await database.RecordRequestsAsync(() => RunAsync(connection, $"BEGIN; {Order}"));
+        var within = await database.RecordRequestsAsync(() => RunAsync(connection, Order));
+        await RunAsync(connection, "ROLLBACK");
+
+        var failure = Assert.Throws<RequestAssertionException>(beginning.Where(Requests.Reading()).AssertNothingLeftOpen);
+        Assert.Contains("1 × INSERT INTO orders", failure.Message, StringComparison.Ordinal);
+        within.AssertNothingLeftOpen();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_disposed_connection_leaves_nothing_open(bool isPooled)
+    {
+        await using var source = NpgsqlDataSource.Create($"{database.ConnectionString};Pooling={isPooled}");
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await using var connection = await source.OpenConnectionAsync();
+            await RunAsync(connection, $"BEGIN; {Order}");
+        });
+
+        Assert.Equal(2, sent.Count);
+        sent.AssertNothingLeftOpen();
+    }
+
+    [Fact]
+    public async Task The_counters_of_the_driver_show_a_leaked_connection()
+    {
+        await using var connection = new NpgsqlConnection(database.ConnectionString);
+
+        var sent = await database.RecordRequestsAsync(connection.OpenAsync);
+
+        var failure = Assert.Throws<RequestAssertionException>(sent.AssertNothingLeftOpen);
+        Assert.Contains("not returned 1 of its connections", failure.Message, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,22 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.Postgres.Tests.Recordings;
+
+/// <summary>Records as level 2 does.</summary>
+[ObserveConnections]
+public sealed class StrictShop() : PostgresFixture(SqlMigration.FromSql(Schema))
+{
+    private const string Schema = """
+        CREATE TABLE orders (id int, note text);
+        CREATE FUNCTION to_day(text) RETURNS date LANGUAGE sql IMMUTABLE AS 'SELECT $1::date';
+        CREATE FUNCTION "Total"() RETURNS bigint LANGUAGE sql STABLE AS 'SELECT count(*) FROM orders';
+        CREATE FUNCTION place() RETURNS int LANGUAGE sql AS 'INSERT INTO orders VALUES (1) RETURNING id';
+        CREATE FUNCTION place(int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT $1';
+        """;
+
+    protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(options =>
+    {
+        options.DetailedRecordings = true;
+        options.StrictRecordings = true;
+    });
+}

@@ -1,0 +1,89 @@
+using Armadillo.Testing.Recordings;
+using Armadillo.Testing.RequestFailures;
+using Microsoft.Extensions.DependencyInjection;
+using StackExchange.Redis;
+
+namespace Armadillo.Testing.Redis.Tests;
+
+[ObserveConnections]
+public sealed class StrictRedis : RedisFixture
+{
+    protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(options =>
+    {
+        options.DetailedRecordings = true;
+        options.StrictRecordings = true;
+    });
+}
+
+public sealed class DetailedRecordingTests(TestRedis database) : IClassFixture<StrictRedis>, IDisposable
+{
+    private readonly ConnectionMultiplexer _client = ConnectionMultiplexer.Connect(database.ConnectionString);
+
+    private IDatabase Cache => _client.GetDatabase();
+
+    public void Dispose() => _client.Dispose();
+
+    [Fact]
+    public async Task Commands_that_nobody_awaits_belong_to_the_work_that_has_sent_them()
+    {
+        await CountAsync("earlier:1");
+
+        var sent = await database.RecordRequestsAsync(() => CountAsync("views:1"));
+
+        Assert.Equal(Enumerable.Repeat("INCR views:?", 500), sent.Select(entry => entry.Text));
+
+        Task CountAsync(string key) =>
+            Task.WhenAll(Enumerable.Range(0, 500).Select(_ => Cache.StringIncrementAsync(key, flags: CommandFlags.FireAndForget)));
+    }
+
+    [Fact]
+    public async Task A_pipeline_is_one_round_trip_and_a_loop_is_many()
+    {
+        var options = new RecordingOptions { DetectPipelining = true };
+        var reads = Enumerable.Range(0, 3).Select(id => Cache.StringGetAsync($"user:{id}"));
+
+        var loop = await database.RecordRequestsAsync(ReadInTurnAsync, options);
+        var pipeline = await database.RecordRequestsAsync(() => Task.WhenAll(reads), options);
+        var undetected = await database.RecordRequestsAsync(() => Task.WhenAll(reads));
+
+        Assert.Equal([1, 2, 3], loop.Select(entry => entry.RoundTrip));
+        Assert.Equal([1, 1, 1], pipeline.Select(entry => entry.RoundTrip));
+        var failure = Assert.Throws<InvalidOperationException>(() => undetected.ByRoundTrip().Count);
+        Assert.Contains("DetectPipelining", failure.Message, StringComparison.Ordinal);
+
+        async Task ReadInTurnAsync()
+        {
+            foreach (var read in reads)
+            {
+                await read;
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_scan_has_its_count_or_refuses_to_be_counted()
+    {
+        await Cache.SetAddAsync("tags", ["a", "b", "c"]);
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await Cache.ExecuteAsync("SSCAN", "tags", 0);
+            var transaction = Cache.CreateTransaction();
+            await Task.WhenAll(transaction.ExecuteAsync("SSCAN", "tags", 0), transaction.ExecuteAsync());
+        });
+
+        Assert.Equal(3, sent[0].RowCount);
+        Assert.Throws<InvalidOperationException>(() => sent.Sum(entry => entry.RowCount));
+        sent.AssertNothingLeftOpen();
+    }
+
+    [Fact]
+    public async Task Commands_for_another_database_do_not_pass_as_none()
+    {
+        var other = _client.GetDatabase(database.Number ^ 1);
+
+        var sent = await database.RecordRequestsAsync(() => other.StringGetAsync("user:1"));
+
+        Assert.Throws<RequestAssertionException>(() => sent.AssertAtMost(0, Requests.Reading()));
+    }
+}

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.RequestFailures;
+using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Tests;
@@ -19,6 +20,9 @@ public class ObservedMariaDb() : MariaDbFixture(SqlMigration.FromSql(Schema))
         """;
 
     protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Superuser = true };
+
+    protected override void ConfigureServices(IServiceCollection services) =>
+        services.Configure<TestOptions>(static options => options.ApplyLockTimeouts = true);
 }
 
 public sealed class ObservedMySql : ObservedMariaDb

@@ -16,6 +16,19 @@ public sealed class MariaDbMigrationTests : IAsyncLifetime
         Directory.Delete(_directory, recursive: true);
     }
 
+    [Theory]
+    [InlineData("SELECT nothing;", "main.sql, line 4002: ERROR 1054")]
+    [InlineData("INSERT INTO t VALUES ('für');", "main.sql, line 4002 is the first")]
+    public async Task A_failure_in_a_large_file_names_its_line(string last, string expected)
+    {
+        var rows = string.Concat(Enumerable.Repeat($"INSERT INTO t VALUES ('{new string('x', 300)}');\n", 4000));
+        var script = Write("main.sql", $"CREATE TABLE t (c text); BEGIN;\n{rows}{last}", Encoding.Latin1);
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(script));
+
+        Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_file_means_what_it_means_to_the_client()
     {

@@ -17,6 +17,43 @@ public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host
     private FailurePointSet Points => host.FailurePoints;
 
     [Fact]
+    public async Task A_consumer_timeout_interrupts_the_handler_like_the_real_one()
+    {
+        await using var impatient = new ImpatientRabbitMq();
+        await impatient.StartAsync();
+        var real = await ObserveAsync(impatient.ConnectionString, () => Task.CompletedTask);
+        real = real.Replace(" 1 ms", " 1800000 ms", StringComparison.Ordinal);
+
+        await SetAsync();
+        Assert.Equal(real, await ObserveAsync(host.ConnectionString, () => Task.CompletedTask));
+        Assert.Equal(real, await ObserveAsync(host.ConnectionString, duringWorkAsync: SetAsync));
+        Assert.Matches("^AlreadyClosedException .* a again$", real);
+
+        Task SetAsync() => Points.SetAsync(Requests.Acknowledging("orders"), RabbitMqErrors.ConsumerTimeout.Once());
+
+        static async Task<string> ObserveAsync(string address, Func<Task> duringWorkAsync)
+        {
+            await using var connection = await ConnectAsync(address);
+            var channel = await FillAsync(connection, "a");
+            var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var outcome = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
+            var consumer = new AsyncEventingBasicConsumer(channel);
+            consumer.ReceivedAsync += async (_, message) =>
+            {
+                started.TrySetResult();
+                await Record.ExceptionAsync(() => Task.Delay(Timeout.Infinite, message.CancellationToken));
+                outcome.TrySetResult(await Record.ExceptionAsync(async () => await channel.BasicAckAsync(message.DeliveryTag, false)));
+            };
+            await channel.BasicConsumeAsync("orders", autoAck: false, consumer);
+            await started.Task.WaitAsync(_timeout);
+            await duringWorkAsync();
+
+            var error = await outcome.Task.WaitAsync(_timeout);
+            return $"{error?.GetType().Name} {error?.Message} {await TakeAsync(connection, 1)}";
+        }
+    }
+
+    [Fact]
     public async Task A_late_acknowledgement_closes_the_channel_like_the_real_timeout()
     {
         await using var impatient = new ImpatientRabbitMq();

@@ -48,7 +48,10 @@ internal sealed class SavedTable(Table table, IReadOnlyCollection<Row> rows, boo
         if (table.Name is { Database: "mysql", Name: "time_zone_transition" or "time_zone_transition_type" })
         {
             var checksum = await ReadChecksumAsync(session, table, cancellationToken).ConfigureAwait(false);
-            return new SavedTable(table, [], hasValues: false, whyNotWritable) { Checksum = checksum };
+
+            // One row lets the reset notice that the table was emptied, which the server does not count.
+            var first = await TableRows.ReadAsync(session, table, withValues: false, "LIMIT 1", cancellationToken).ConfigureAwait(false);
+            return new SavedTable(table, first, hasValues: false, whyNotWritable) { Checksum = checksum };
         }
 
         var hasValues = whyNotWritable is null && table.Size <= MaxSize;

@@ -23,6 +23,35 @@ public sealed class CallerTests : IAsyncLifetime
 
     public Task DisposeAsync() => Tests.DisposeAsync().AsTask();
 
+    [Theory]
+    [InlineData(true, "ERROR 40001", "by code without the execution context")]
+    [InlineData(false, "ok", "set Tests:HitDetachedWork")]
+    public async Task Work_without_an_execution_context_hits_the_point_of_an_action_or_is_named(bool isOn, string outcome, string text)
+    {
+        await using var tests = new TestSeries<ObservedBank>(() => new() { HasLevel2Points = isOn });
+        var seen = "";
+
+        var (output, problems) = await tests.TryRunAsync(
+            () => tests.Fixture.Server.Instance.FailurePoints.SetDuringAsync(
+                Requests.Writing("orders"), _conflict, async () => seen = await ObserveAsync(OrderDetachedAsync)),
+            [tests.Fixture]);
+
+        Assert.StartsWith(outcome, seen, StringComparison.Ordinal);
+        Assert.Contains(text, isOn ? output : Assert.Single(problems).Message, StringComparison.Ordinal);
+
+        // HybridCache runs a factory like this.
+        Task OrderDetachedAsync()
+        {
+            var address = tests.Fixture.ConnectionString;
+            using var suppressed = ExecutionContext.SuppressFlow();
+            return Task.Run(async () =>
+            {
+                await using var connection = await OpenAsync(address);
+                await RunAsync(connection, Order);
+            });
+        }
+    }
+
     [Fact]
     public Task A_point_of_an_action_spares_other_code_even_in_an_application_that_the_action_starts() => Tests.RunAsync(async () =>
     {

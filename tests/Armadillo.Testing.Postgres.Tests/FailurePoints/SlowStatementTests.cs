@@ -36,6 +36,33 @@ public sealed class SlowStatementTests(TestDatabase database) : IClassFixture<Ob
         }
     }
 
+    [Theory]
+    [InlineData("SET lock_timeout = 20", Order, false)]
+    [InlineData($"BEGIN; {Payment}; SET LOCAL lock_timeout = 20", Order, true)]
+    [InlineData("BEGIN", $"/* short */ SET LOCAL lock_timeout TO '0.02s'; {Order}", false)]
+    public async Task The_lock_timeout_of_its_session_ends_it_like_a_real_wait(string preparation, string sql, bool isPooled)
+    {
+        await using var holder = await OpenAsync(database.ConnectionString);
+        await RunAsync(holder, "BEGIN; LOCK orders");
+        var real = await TimeOutAsync();
+        await RunAsync(holder, "ROLLBACK");
+
+        await database.FailurePoints.SetAsync(Requests.Writing("orders"), Fail.SlowStatement());
+
+        Assert.Equal(real, await TimeOutAsync());
+        Assert.StartsWith("ERROR 55P03", real, StringComparison.Ordinal);
+        Assert.Equal("0 orders, 0 payments, 2 accounts", await ReadRowsAsync(database));
+
+        async Task<string> TimeOutAsync()
+        {
+            await using var connection = await OpenAsync(isPooled ? database.PooledConnectionString : database.ConnectionString);
+            await RunAsync(connection, preparation);
+            var seen = $"{await ObserveAsync(() => RunAsync(connection, sql))} {await ObserveAsync(() => RunAsync(connection, "SELECT"))}";
+            await RunAsync(connection, "COMMIT");
+            return seen;
+        }
+    }
+
     [Fact]
     public async Task A_cancellation_ends_its_own_statement_and_a_release_lets_the_other_run()
     {

@@ -21,6 +21,19 @@ public sealed class MigrationEncodingTests : ServerTestBase
     }
 
     [Fact]
+    public async Task Large_files_that_differ_in_one_row_have_their_own_results()
+    {
+        var rows = string.Concat(Enumerable.Repeat(new string('a', 300) + "\n", 2000));
+        foreach (var name in new[] { "y", "z" })
+        {
+            var sql = $"CREATE TABLE r (a text);\nCOPY r FROM stdin;\n{rows}{name}\n{rows}\\.\n"
+                + $"CREATE TABLE t AS SELECT max(a) || count(*) AS name FROM r;\n{DownPart}";
+
+            Assert.Equal($"{name}4001", await ReadNameAsync(Encoding.ASCII.GetBytes(sql)));
+        }
+    }
+
+    [Fact]
     public async Task A_file_with_a_byte_order_mark_and_a_down_part_finds_what_it_includes()
     {
         await WriteFileAsync("table.sql", "CREATE TABLE t AS SELECT 'Łukasz'::text AS name;");

@@ -1,5 +1,6 @@
 using System.Collections.Specialized;
 using System.Linq.Expressions;
+using Armadillo.Testing.Identity;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Tests.Identity;
@@ -64,6 +65,20 @@ public sealed class FingerprintTests
 
         Assert.False(SpecEquality.AreEqual(Capture(create()), Capture(create())));
         Assert.Null(SpecEquality.FindCacheKey(Capture(create())));
+    }
+
+    [Fact]
+    public void A_large_value_counts_by_its_hash()
+    {
+        var fingerprint = Describe(1, 'a');
+
+        Assert.All(fingerprint.Parts, part => Assert.InRange(part.Text.Length, 1, 1000));
+        Assert.True(fingerprint.Matches(Describe(1, 'a')));
+        Assert.False(fingerprint.Matches(Describe(2, 'a')));
+        Assert.False(fingerprint.Matches(Describe(1, 'b')));
+
+        static Fingerprint Describe(byte lastByte, char lastCharacter) =>
+            Fingerprint.OfObject("", new object[] { (byte[])[.. new byte[100_000], lastByte], new string('x', 100_000) + lastCharacter });
     }
 
     [Fact]

@@ -43,6 +43,9 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
 
     public FailurePointSet Set { get; }
 
+    /// <summary>Returns whether the calling code has the context of the test run, as the work of a fixture has. Default: no.</summary>
+    public Func<bool> IsCallerInRun { get; init; } = static () => false;
+
     /// <summary>Identifies the test while it runs; null afterwards.</summary>
     public object? RunningTest { get; set; }
 

@@ -33,7 +33,7 @@ internal sealed class WatchedAction
     /// <summary>Whether code counts as background work unless it is known to serve the action. Default: it is unknown.</summary>
     public bool IsStrict { get; init; }
 
-    /// <summary>For a strict action, returns whether the calling code belongs to some test. Default: it does.</summary>
+    /// <summary>For a strict action, returns whether the calling code belongs to some test or fixture. Default: it does.</summary>
     public Func<bool> IsInTest { get; init; } = static () => true;
 
     /// <summary>For whom the calling code works.</summary>

@@ -23,7 +23,12 @@ internal sealed class PointCallers : IDisposable
     /// <param name="isForOneAction">Whether the point leaves the requests of other code alone.</param>
     public PointCallers(List<LinkTarget> links, bool isForOneAction)
     {
-        var action = new WatchedAction { IsStrict = true, IsInTest = static () => LocalFailurePoints.Current is not null };
+        var test = LocalFailurePoints.Current;
+        var action = new WatchedAction
+        {
+            IsStrict = true,
+            IsInTest = () => LocalFailurePoints.Current is not null || test?.IsCallerInRun() == true,
+        };
         action.Enter();
         _isForOneAction = isForOneAction;
         _tracker = new CallSiteTracker(findsLines: false, action);

@@ -29,6 +29,7 @@ internal sealed class RequestFailurePoints(Func<TopologyLinks?> getLinks) : IReq
 
     public bool WatchesEvents(LinkTarget target, string? database) => _points.Any(point =>
         point is { IsOn: true, Fail.Error.ComesUnasked: true }
+        && point.Counter.Claims < point.Fail.Limit
         && point.Scope.FindServer(target) is not null
         && (point.Scope.Database is null || point.Scope.Database == database));
 

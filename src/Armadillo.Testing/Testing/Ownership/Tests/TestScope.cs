@@ -46,6 +46,7 @@ public sealed class TestScope
             assemblyRun.Services.GetRequiredService<TimeProvider>(), NoteOnTimelines, assemblyRun.GetDeadline)
         {
             RunningTest = run,
+            IsCallerInRun = static () => AssemblyRun.Current is not null,
         };
         _owner = ResourceOwner.ForTest(run.Test.DisplayName);
     }

@@ -205,7 +205,7 @@ internal sealed class TapRequests(ConnectionTap tap, TapInterference interferenc
             Sent = sent,
             Database = reader.Database,
             Interceptor = Interceptor,
-            Observed = new ObservedRequest(tap.Target.Server, reader.Database, sent, size: 0),
+            Observed = new ObservedRequest(tap.Target.Server, reader.Database, sent, size: 0) { RoundTrip = sent },
         }));
     }
 

@@ -58,7 +58,10 @@ public sealed class ErrorLabelTests(MongoDbServer server) : IClassFixture<Labell
         {
             using var changes = await orders.WatchAsync();
             await orders.InsertOneAsync([]);
-            await changes.FirstAsync();
+            while (await changes.MoveNextAsync() && !changes.Current.Any())
+            {
+                // The first batch is empty.
+            }
         }
     }
 

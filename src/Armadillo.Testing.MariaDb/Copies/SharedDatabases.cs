@@ -28,7 +28,7 @@ internal sealed class SharedDatabases(ServerContext server)
             var text = $"a TestMariaDb copies only the database {server.Database}, but the migrations have also filled "
                 + $"{File.ReadAllText(FilePath)}. All tests share that data, and its foreign keys and views refer to {server.Database}. "
                 + "Ask for the fixture instead of TestMariaDb: its reset covers every database.";
-            server.Instance.AddNote(new Note(text) { IsWarning = true });
+            server.Instance.WarnOnce(text);
         }
     }
 }

@@ -32,10 +32,10 @@ internal sealed partial class LateError(MariaDbError error, int rowCount) : Serv
         return error.InjectAfterRows(site, rowCount);
     }
 
-    [GeneratedRegex(@"^[\s(]*(SELECT|WITH)\b", Options)]
+    [GeneratedRegex(MariaDbError.StatementStart + @"[\s(]*(SELECT|WITH)\b", Options)]
     private static partial Regex Query();
 
-    [GeneratedRegex(@"^(CALL|EXECUTE)\b", Options)]
+    [GeneratedRegex(MariaDbError.StatementStart + @"(CALL|EXECUTE)\b", Options)]
     private static partial Regex Call();
 }
 

@@ -26,7 +26,8 @@ internal sealed partial class LockTimeoutQuestion(string query, MariaDbReader re
             return null;
         }
 
-        var assignments = statements.Take(site.Indexes[0] + 1).SelectMany(statement => Assignment().Matches(statement.Source ?? ""));
+        var assignments = statements.Take(site.Indexes[0] + 1).Select(statement => SessionSetting().Match(statement.Source ?? ""))
+            .SelectMany(setting => Assignment().Matches(setting.Value));
         var timeout = site.Statement.Operation == StatementOperation.Read
             ? GetValue("lock_wait_timeout")
             : $"least({GetValue("lock_wait_timeout")}, {GetValue("innodb_lock_wait_timeout")})";
@@ -51,6 +52,9 @@ internal sealed partial class LockTimeoutQuestion(string query, MariaDbReader re
     [GeneratedRegex(@"\b(ROW_COUNT|FOUND_ROWS)\s*\(", Options)]
     private static partial Regex ReadsLastResult();
 
-    [GeneratedRegex(@"\b(?<name>(innodb_)?lock_wait_timeout)\s*=\s*(?<value>[0-9]+)(?<=^SET\s(?!\s*(@@)?GLOBAL)[^']*)", Options)]
+    [GeneratedRegex(@"\b(?<name>(innodb_)?lock_wait_timeout)\s*=\s*(?<value>[0-9]+)", Options)]
     private static partial Regex Assignment();
+
+    [GeneratedRegex(MariaDbError.StatementStart + @"SET\s(?!\s*(@@)?GLOBAL)[\s\S]*", Options)]
+    private static partial Regex SessionSetting();
 }

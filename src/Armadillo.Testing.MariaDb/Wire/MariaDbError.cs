@@ -12,6 +12,9 @@ namespace Armadillo.Testing.MariaDb.Wire;
 /// <param name="getMessage">Returns its message at a statement.</param>
 internal sealed partial class MariaDbError(string name, int number, string sqlState, Func<ErrorSite, string> getMessage) : ServerError(name)
 {
+    /// <summary>A pattern for the comments and white space before a statement.</summary>
+    public const string StatementStart = @"^(?>\s|/\*[\s\S]*?\*/|--[^\n]*\n)*";
+
     public override string ServerKind => "MariaDB and MySQL";
 
     /// <summary>Whether a plain query can get it. Default: yes.</summary>

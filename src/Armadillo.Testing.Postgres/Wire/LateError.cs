@@ -36,7 +36,8 @@ internal sealed partial class LateError(PostgresError error, int rowCount) : Ser
     }
 
     [GeneratedRegex(
-        @"^[\s(]*(SELECT|WITH|VALUES|TABLE|FETCH|EXECUTE|(INSERT|UPDATE|DELETE|MERGE)\b.*\bRETURNING|COPY\b.*\bTO\s+STDOUT)\b",
+        PostgresError.StatementStart
+        + @"[\s(]*(SELECT|WITH|VALUES|TABLE|FETCH|EXECUTE|(INSERT|UPDATE|DELETE|MERGE)\b.*\bRETURNING|COPY\b.*\bTO\s+STDOUT)\b",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.Singleline | RegexOptions.ExplicitCapture)]
     private static partial Regex ReturnsRows();
 

@@ -73,7 +73,8 @@ internal sealed partial class LockTimeoutQuestion(Action<string> onValue)
     private static partial Regex Value();
 
     [GeneratedRegex(
-        $@"^((RE)?SET\s+((LOCAL|SESSION)\s+)?lock_timeout\s*(=|TO)?|SELECT\s+set_config\s*\(\s*'lock_timeout'\s*,)\s*'?({Duration})?",
+        PostgresError.StatementStart
+        + $@"((RE)?SET\s+((LOCAL|SESSION)\s+)?lock_timeout\s*(=|TO)?|SELECT\s+set_config\s*\(\s*'lock_timeout'\s*,)\s*'?({Duration})?",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Assignment();
 }

@@ -11,6 +11,9 @@ namespace Armadillo.Testing.Postgres.Wire;
 /// <param name="getMessage">Returns its message at a statement.</param>
 internal sealed partial class PostgresError(string name, string sqlState, Func<RequestStatement, string> getMessage) : ServerError(name)
 {
+    /// <summary>A pattern for the comments and white space before a statement.</summary>
+    public const string StatementStart = @"^(?>\s|/\*[\s\S]*?\*/|--[^\n]*\n)*";
+
     public override string ServerKind => "PostgreSQL";
 
     public string? Detail { get; init; }

@@ -50,7 +50,8 @@ internal static partial class FolderScript
         return DialectSign().Match(text).Groups["backticks"].Success ? SqlDialect.Backticks : SqlDialect.DollarQuotes;
     }
 
-    [GeneratedRegex(@"^-- PostgreSQL|\bFROM stdin\b|\bE'|(?<backticks>^/\*M?!|\b(TABLE|INTO|EXISTS) `|\w\\'\w)", ScriptText.MarkerOptions)]
+    [GeneratedRegex(
+        @"^-- \w+ database dump|\bFROM stdin\b|\bE'|(?<backticks>^/\*M?!|\b(TABLE|INTO|EXISTS) `|\w\\'\w)", ScriptText.MarkerOptions)]
     private static partial Regex DialectSign();
 
     [GeneratedRegex(@"\A\$(\{|[A-Za-z][A-Za-z0-9_-]*\$(?![A-Za-z0-9$]))", RegexOptions.ExplicitCapture)]

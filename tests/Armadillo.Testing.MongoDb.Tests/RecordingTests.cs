@@ -78,9 +78,11 @@ public sealed class RecordingTests(TestMongoDb database) : IClassFixture<Observe
     [Fact]
     public async Task Another_order_is_no_repeat()
     {
+        string[] orders = ["{ placed: -1 }", "{ placed: 1 }", "{ total: 1 }"];
+
         var sent = await database.RecordRequestsAsync(async () =>
         {
-            foreach (var order in new[] { "{ placed: -1 }", "{ placed: 1 }", "{ total: 1 }" })
+            foreach (var order in orders)
             {
                 await Orders.Find("{}").Sort(order).Limit(5).ToListAsync();
                 await Orders.Aggregate().Sort(order).ToListAsync();

@@ -15,6 +15,11 @@ public sealed class StrictRedis : RedisFixture
     });
 }
 
+/// <summary>These recordings wait for an idle process, which parallel tests would prevent.</summary>
+[CollectionDefinition(nameof(IdleProcess), DisableParallelization = true)]
+public sealed class IdleProcess;
+
+[Collection(nameof(IdleProcess))]
 public sealed class DetailedRecordingTests(TestRedis database) : IClassFixture<StrictRedis>, IDisposable
 {
     private readonly ConnectionMultiplexer _client = ConnectionMultiplexer.Connect(database.ConnectionString);

@@ -34,7 +34,7 @@ public sealed class LeakTests(TestDatabase database) : IClassFixture<StrictShop>
             await RunAsync(connection, $"BEGIN; {Order}");
         });
 
-        Assert.Equal(2, sent.Count);
+        sent.AssertExactly(1, Requests.Writing());
         sent.AssertNothingLeftOpen();
     }
 

@@ -80,7 +80,7 @@ public sealed class ApplicationWatch
         using var reading = ConfigurationReads.Begin();
         HookBoundary.Run("check a value in the configuration of an application", () =>
         {
-            if (findValue() is { } value && _rules.Judge(value) is { } use)
+            if (findValue() is { } value && _rules.FindUse(value) is { } use)
             {
                 Report(use, canRefuse: true);
             }
@@ -154,7 +154,7 @@ public sealed class ApplicationWatch
         if (!_verdicts.TryGetValue(connection, out var use))
         {
             _servers.FindAll(server => server.IsAt(connection.Address)).ForEach(NoteUsed);
-            use = _verdicts.GetOrAdd(connection, _rules.Judge(connection));
+            use = _verdicts.GetOrAdd(connection, _rules.FindUse(connection));
         }
 
         if (use is not null)
@@ -201,7 +201,7 @@ public sealed class ApplicationWatch
     /// <summary>A test's own connections are allowed, and nothing tells them from those of a service. So no test fails.</summary>
     private void WarnOfTestCode(ObservedConnection connection)
     {
-        if (_verdicts.TryAdd(connection, null) && _rules.Judge(connection) is { IsTestServer: false } use)
+        if (_verdicts.TryAdd(connection, null) && _rules.FindUse(connection) is { IsTestServer: false } use)
         {
             Warn(use.Message);
         }

@@ -19,7 +19,7 @@ internal sealed class ForeignServerRules(
 {
     private readonly ConcurrentDictionary<string, bool> _readKeys = new(StringComparer.OrdinalIgnoreCase);
 
-    public ForeignUse? Judge(ConfiguredValue read)
+    public ForeignUse? FindUse(ConfiguredValue read)
     {
         _readKeys.TryAdd(read.Key, true);
         var server = servers.Where(server => read.Value.BelongsTo(server.Product!) || IsAddressUnderProductName(read, server))
@@ -49,7 +49,7 @@ internal sealed class ForeignServerRules(
         return null;
     }
 
-    public ForeignUse? Judge(ObservedConnection connection)
+    public ForeignUse? FindUse(ObservedConnection connection)
     {
         var address = connection.Address;
         if (IsOwn(address))

@@ -44,6 +44,9 @@ internal sealed record InstanceHost(string Topology, EventLog Events, Deadlines 
     /// <summary>Set by the topology, which is created after its parts.</summary>
     public IRecordingHost Recordings { get; set; } = null!;
 
+    /// <summary>Shows a line once in the test run; null without an adapter.</summary>
+    public Action<string>? WarnOnce { get; set; }
+
     /// <summary>Whether an earlier run has started the instances, so that their logs have begun.</summary>
     public bool IsContinued { get; init; }
 

@@ -92,7 +92,10 @@ internal static class TestBedFactory
                     + "whole run. MSTest and TUnit do not support it.");
             }
 
-            var reports = new TestBedReports(options, assemblyRun?.WriteProgress ?? (static _ => { }), assemblyRun?.CiReport);
+            var reports = new TestBedReports(options, assemblyRun?.WriteProgress ?? (static _ => { }), assemblyRun?.CiReport)
+            {
+                WarnOnce = assemblyRun is null ? null : assemblyRun.WarnOnce,
+            };
             var spec = definition.CreateSpec(services);
             if (assemblyRun is not null && spec.SharesServersByDefault && !needsOwnServers)
             {

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Kits;
 
@@ -22,6 +23,20 @@ public static class KitServerExtensions
         ArgumentNullException.ThrowIfNull(instance);
         ArgumentNullException.ThrowIfNull(note);
         ((Instance)instance).Parts.Host.Events.Append(note with { Instance = instance.Name });
+    }
+
+    /// <summary>Adds a warning to the timeline, and shows it on the console unless the test run has shown the same one.</summary>
+    public static void WarnOnce(this Instance instance, string text)
+    {
+        ArgumentNullException.ThrowIfNull(instance);
+        ArgumentException.ThrowIfNullOrEmpty(text);
+        var host = instance.Parts.Host;
+        var warning = host.Secrets.Apply($"warning: {text}");
+        if (!host.Events.Events.OfType<Note>().Any(note => note.Instance == instance.Name && note.Text == warning))
+        {
+            instance.Parts.Note(warning);
+            (host.WarnOnce ?? ConsoleLine.WriteAlways)($"[{instance.Name}] {warning}");
+        }
     }
 
     /// <summary>Runs a command in the container of a server.</summary>

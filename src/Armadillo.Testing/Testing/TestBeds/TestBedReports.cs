@@ -18,6 +18,9 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
     /// <summary>The page about the topology; null when nobody asked for one.</summary>
     public TopologyPage? Page { get; private set; }
 
+    /// <summary>Shows a line once in the run; null without an adapter.</summary>
+    public Action<string>? WarnOnce { get; init; }
+
     /// <summary>Whether a test is using the topology.</summary>
     public bool HasTests => !_tests.IsEmpty;
 
@@ -60,6 +63,7 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
     public void OnStarting(Topology topology)
     {
         _startingTopology = topology;
+        topology.Parts.Host.WarnOnce = WarnOnce;
         _progress ??= new ProgressWriter(writeProgress);
         writeProgress($"[{topology.Name}] starting {topology.ServerDescription} in {topology.Workspace.Directory}");
         _progress.Watch(topology);

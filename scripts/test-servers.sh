@@ -74,7 +74,7 @@ download() {
   for server; do scripts/install-conda-package.sh $server || status=1; done
   command -v mongod >/dev/null || [ ! -x artifacts/tools/mongodb/bin/mongod ] || ln -sf mongodb/bin/mongod artifacts/tools/mongod
   if [ -n "$postgres_tools" ]; then
-    CONDA_TOOLS_DIRECTORY=$postgres_tools scripts/install-conda-package.sh newest-postgres postgresql=18.6 || status=1
+    CONDA_TOOLS_DIRECTORY=$postgres_tools scripts/install-conda-package.sh newest-postgres postgresql=18.6 pgvector=0.8.1 || status=1
   fi
   return $status
 }

@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Postgres.Roles;
 using Armadillo.Testing.Records;
 using Npgsql;
 
@@ -89,6 +91,12 @@ internal sealed class DatabaseBaseline(
         if (Advancing is not null)
         {
             await Advancing.ObserveSeedsAsync(connection, _relations.Where(IsSequence), cancellationToken).ConfigureAwait(false);
+        }
+
+        if (name == server.Queue.MainDatabase.Name)
+        {
+            // An application may have run migrations of its own.
+            await PolicyWarnings.WarnAsync(server.Instance, server.Access.Names, connection, cancellationToken).ConfigureAwait(false);
         }
 
         lent.Complete();
@@ -232,6 +240,7 @@ internal sealed class DatabaseBaseline(
             var tables = locked.FindAll(relation => !IsSequence(relation));
             var plan = await _rows.PlanAsync(connection, tables, transaction.IsBusy, cancellationToken).ConfigureAwait(false);
             await RewriteAsync(connection, transaction, locked, plan, note, cancellationToken).ConfigureAwait(false);
+            await CleanIndexesAsync(connection, transaction, tables, wal, cancellationToken).ConfigureAwait(false);
         }
 
         foreach (var sequence in locked.Where(relation => IsSequence(relation) && transaction.IsBusy(relation)))
@@ -316,6 +325,33 @@ internal sealed class DatabaseBaseline(
             var other =>
                 $"{other.Name} of database {name} changed, and a trigger or rule that is enabled ALWAYS or REPLICA would act on its reset",
         };
+    }
+
+    private async Task CleanIndexesAsync(
+        NpgsqlConnection connection, ResetTransaction transaction, List<Relation> tables, WalReader wal, CancellationToken token)
+    {
+        var indexed = tables.FindAll(table => table.HasApproximateIndex);
+        if (indexed.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var table in transaction.Rewritten.Where(table => table.HasApproximateIndex))
+        {
+            server.Instance.WarnOnce($"restoring the order of the rows in {table.PlainName} has rebuilt its indexes, so an approximate "
+                + "search may return other rows than before. Give a test that changes these seeded rows a TestDatabase.");
+        }
+
+        var start = Stopwatch.GetTimestamp();
+        var names = string.Join(", ", indexed.Select(table => table.PlainName));
+        if (!await ApproximateIndexes.TryCleanAsync(connection, indexed, wal, token).ConfigureAwait(false))
+        {
+            wal.Add(id, indexed.Select(table => table.File));
+            server.Instance.WarnOnce($"an open transaction keeps deleted rows in the indexes of {names}, so an approximate search may "
+                + "return too few rows until the first reset after that transaction.");
+        }
+
+        noteCost($"the indexes of {names} were vacuumed", Stopwatch.GetElapsedTime(start));
     }
 
     private async Task RewriteAsync(

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Existing;
 using Npgsql;
@@ -11,6 +12,7 @@ namespace Armadillo.Testing.Postgres.Baselines;
 internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBaseline(server)
 {
     private readonly HashSet<uint> _reportedDatabases = [];
+    private List<string>? _capturedSlots;
     private string? _snapshotObstacle;
 
     private RunDatabases RunDatabases => ((PostgresLease)Instance.Plan.Lease!).Databases;
@@ -75,6 +77,7 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
         // A database that the queue is creating would look like one of the test.
         using var pause = await Server.Queue.PauseAsync().ConfigureAwait(false);
         var isOwn = await FilterOwnDatabasesAsync(cancellationToken).ConfigureAwait(false);
+        await WarnOfNewSlotsAsync(isOwn, cancellationToken).ConfigureAwait(false);
         var roles = RoleMark.SelectRoles(Names.Prefix);
         return await Client.QueryAsync(
             $"""
@@ -137,6 +140,22 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
     }
 
     private static string BuildDropStatement(string name) => $"DROP DATABASE IF EXISTS {PostgresAccess.Quote(name)} WITH (FORCE)";
+
+    private async Task WarnOfNewSlotsAsync(string isOwn, CancellationToken cancellationToken)
+    {
+        var slots = await Client.QueryAsync(
+            $"""
+            SELECT slot_name::text FROM pg_replication_slots
+            WHERE NOT temporary AND datoid IN (SELECT oid FROM pg_database WHERE {isOwn} AND oid NOT IN ({TestDatabaseIds}))
+            """,
+            row => row.GetString(0),
+            cancellationToken).ConfigureAwait(false);
+        _capturedSlots ??= slots;
+        foreach (var slot in slots.Except(_capturedSlots))
+        {
+            Instance.WarnOnce($"a test has left the replication slot {slot}, which the reset of an existing server keeps.");
+        }
+    }
 
     private string GetSnapshot(DatabaseBaseline database) => $"{SnapshotPrefix}{database.Id}";
 

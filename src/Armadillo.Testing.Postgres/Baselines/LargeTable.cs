@@ -129,28 +129,10 @@ internal sealed class LargeTable
         };
     }
 
-    /// <summary>Deletes first, so that no unique value is in the way. The next comparison finds out where the inserted rows are.</summary>
+    /// <summary>Undoes the changes. The next comparison finds out where the inserted rows are.</summary>
     public async Task UndoAsync(NpgsqlConnection connection, RowChanges changes, CancellationToken cancellationToken)
     {
-        if (changes.Surplus.Count > 0)
-        {
-            // The subquery hides the number of positions from the planner, which would scan the table for many.
-            var positions = $"ARRAY(SELECT unnest({RowPosition.ToArray(changes.Surplus)}))";
-            await connection.ExecuteAsync([$"DELETE FROM ONLY {_table.Name} WHERE ctid = ANY ({positions})"], cancellationToken)
-                .ConfigureAwait(false);
-        }
-
-        if (changes.Missing.Count > 0)
-        {
-            using var file = _rows.Open();
-            var import = await connection.BeginImportAsync($"COPY {_table.Name} FROM STDIN", cancellationToken).ConfigureAwait(false);
-            await using var endsImport = import.ConfigureAwait(false);
-            foreach (var row in changes.Missing)
-            {
-                await import.BaseStream.WriteAsync(_rows.Read(file, row), cancellationToken).ConfigureAwait(false);
-            }
-        }
-
+        await _rows.RestoreAsync(connection, _table, changes.Surplus, changes.Missing, cancellationToken).ConfigureAwait(false);
         if (!IsReordered && changes.Missing is [var first, ..])
         {
             IsReordered = !await EndsInOrderAsync(connection, first, cancellationToken).ConfigureAwait(false);

@@ -34,7 +34,11 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     private Dictionary<string, string> _sharedChecksums = [];
     private List<(string Kind, string Item)> _unloggedState = [];
+    private UnloggedTemplateRows? _templateRows;
     private object? _run;
+
+    /// <summary>Whether the latest new objects were databases or roles, which no setting keeps.</summary>
+    private bool _hasChangedServer;
 
     /// <summary>What <see cref="HasChangedAsync"/> has taken from the log, and the next reset would therefore miss.</summary>
     private string? _serverChange;
@@ -49,8 +53,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     public override bool IsOutdated =>
         !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(_keptDatabases).Any();
 
-    public override string AdviceOnLostObjects =>
-        $"If it creates its tables late or at first use, set {nameof(PostgresSpec.KeepNewObjects)} = true in the {nameof(PostgresSpec)}.";
+    public override string AdviceOnLostObjects => _hasChangedServer
+        ? "If it creates databases or roles, for example for a tenant, let it create them in OnStartedAsync, before the baseline."
+        : $"If it creates its tables late or at first use, set {nameof(PostgresSpec.KeepNewObjects)} = true in the {nameof(PostgresSpec)}.";
 
     public override bool HasAdvancedSequences => RestoresSequences && _databases.Any(database => database.HasAdvancedSequences);
 
@@ -112,6 +117,12 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         foreach (var database in _instances.Concat<PostgresDatabase>(server.KeptDatabases))
         {
             database.IsInBaseline = true;
+        }
+
+        if (Instance.Plan.Lease is null && !HasOnlyFastPath)
+        {
+            _templateRows = new UnloggedTemplateRows(Client, StorageDirectory);
+            await _templateRows.SaveAsync(cancellationToken).ConfigureAwait(false);
         }
 
         // The connections that remain are held on purpose, and stand for applications.
@@ -405,6 +416,12 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             status.IsPromoted || _replicas.Any(replica => replica.Instance == instance && replica.NeedsCopy);
     }
 
+    private void OnSchemaChanged(bool hasNewTables)
+    {
+        _hasChangedServer = false;
+        NoteSchemaChange(hasNewTables);
+    }
+
     private void WarnOfRisks()
     {
         var relations = _databases.SelectMany(database => database.Relations).ToList();
@@ -435,7 +452,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             {
                 _databases.Add(new DatabaseBaseline(id, name, server, _catalogs, StorageDirectory, RestoresRowOrder, NoteCost)
                 {
-                    NoteSchemaChange = NoteSchemaChange,
+                    NoteSchemaChange = OnSchemaChanged,
                     Counters = AdvancingCounters,
                 });
             }
@@ -479,6 +496,12 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             _run = CurrentRun;
             ClosePooledConnections();
             _databases.ForEach(database => database.OnRestarted(_wal));
+            if (_templateRows is { IsEmpty: false })
+            {
+                using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
+                await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
+                await _templateRows.RestoreAsync(cancellationToken).ConfigureAwait(false);
+            }
         }
         else if (ended.HasCrashSince(_endedSessions))
         {
@@ -519,6 +542,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
         if (await FindSharedCatalogChangeAsync(cancellationToken).ConfigureAwait(false) is { } catalogs)
         {
+            _hasChangedServer = true;
             return $"the test changed roles, databases or other objects of the whole server ({catalogs})";
         }
 

@@ -51,7 +51,11 @@ internal sealed record Relation(
                 FROM pg_class o JOIN pg_namespace space ON space.oid = o.relnamespace
                 WHERE n.nspname <> 'pg_catalog' AND o.oid = ANY (ARRAY[c.oid, pg_partition_root(c.oid)::oid] || ARRAY(
                     SELECT refobjid FROM pg_depend WHERE c.relkind = 'S' AND classid = 'pg_class'::regclass AND objid = c.oid
-                        AND refclassid = 'pg_class'::regclass AND deptype IN ('a', 'i')))), chr(1))
+                        AND refclassid = 'pg_class'::regclass AND deptype IN ('a', 'i')))), chr(1)),
+            c.oid IN (SELECT indrelid FROM pg_index WHERE indexrelid IN (SELECT oid FROM pg_class WHERE relam IN (
+                SELECT oid FROM pg_am WHERE (oid >= 16384 AND amname <> 'bloom')
+                    OR (amname = 'gin' AND current_setting('gin_fuzzy_search_limit') <> '0')))),
+            c.relpersistence = 'p' AND current_setting('wal_level') = 'logical'
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_sequence s ON s.seqrelid = c.oid
         WHERE c.relkind IN ('r', 'm', 'S') AND c.relpersistence <> 't' AND NOT c.relisshared
         """;
@@ -61,6 +65,12 @@ internal sealed record Relation(
 
     /// <summary>The names by which it can be excluded: its own, and those of the table whose partition or sequence it is.</summary>
     public IReadOnlyList<string> ExclusionNames { get; private init; } = [];
+
+    /// <summary>Whether an index may limit its candidates, among which dead rows count. Any unknown kind of index may.</summary>
+    public bool HasApproximateIndex { get; private init; }
+
+    /// <summary>Whether logical replication can see its changes. Most output plugins need no publication for that.</summary>
+    public bool IsDecodable { get; private init; }
 
     /// <summary>Lists the relations of the connection's database.</summary>
     public static Task<List<Relation>> ListAsync(
@@ -84,6 +94,8 @@ internal sealed record Relation(
         {
             PlainName = row.GetString(8),
             ExclusionNames = names,
+            HasApproximateIndex = row.GetBoolean(10),
+            IsDecodable = row.GetBoolean(11),
         };
     }
 }

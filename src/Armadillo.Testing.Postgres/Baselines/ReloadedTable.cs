@@ -34,10 +34,7 @@ internal sealed class ReloadedTable(Relation table, string path)
     private async Task ReplaceRowsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         await connection.ExecuteAsync([$"DELETE FROM ONLY {table.Name}"], cancellationToken).ConfigureAwait(false);
-        using var file = File.OpenRead(path);
-        var rows = await connection.BeginImportAsync($"COPY {table.Name} FROM STDIN", cancellationToken).ConfigureAwait(false);
-        await using var endsImport = rows.ConfigureAwait(false);
-        await file.CopyToAsync(rows.BaseStream, cancellationToken).ConfigureAwait(false);
+        await connection.ImportTableAsync(table.Name, path, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<bool> IsInOrderAsync(NpgsqlConnection connection, CancellationToken cancellationToken)

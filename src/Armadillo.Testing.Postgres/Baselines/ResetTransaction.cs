@@ -25,7 +25,7 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
     private List<uint> _busy = [];
     private bool _hasBegun;
 
-    /// <summary>The tables to which <see cref="TryAppendOnlyAsync"/> has given new files.</summary>
+    /// <summary>The tables to which it has given new files.</summary>
     public List<Relation> Rewritten { get; } = [];
 
     /// <summary>Whether a long transaction uses the relation, so that it is not locked.</summary>
@@ -66,7 +66,51 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
     /// snapshots, and refuses a table that a foreign key refers to.
     /// </remarks>
     /// <returns>Why that is impossible; null when it is done.</returns>
-    public async Task<string?> TryAppendOnlyAsync(Relation table, CancellationToken cancellationToken)
+    public Task<string?> TryAppendOnlyAsync(Relation table, CancellationToken cancellationToken) =>
+        TryClusterAsync(table, "EXECUTE format('CREATE INDEX armadillo_row_order ON %s ((0))', target)", cancellationToken);
+
+    /// <summary>Puts the rows of a table into an order, which logical replication does not see. Its readers wait meanwhile.</summary>
+    /// <remarks>An index cannot read positions, so its function looks up the text of a row. Equal rows end up side by side.</remarks>
+    /// <returns>Why that is impossible; null when it is done.</returns>
+    public Task<string?> TrySortAsync(Relation table, IEnumerable<RowPosition> order, CancellationToken cancellationToken) =>
+        TryClusterAsync(
+            table,
+            $"""
+            DECLARE ranks jsonb;
+            BEGIN
+                EXECUTE format('SELECT jsonb_object_agg(hashtextextended((r.*)::text, 0), o.n) FROM ONLY %s r '
+                    'JOIN unnest($1) WITH ORDINALITY o (place, n) ON r.ctid = o.place', target)
+                    INTO ranks USING {RowPosition.ToArray(order)};
+                EXECUTE format('CREATE FUNCTION %s.armadillo_row_order(%s) RETURNS bigint IMMUTABLE SET search_path FROM CURRENT '
+                    'RETURN (%L::jsonb ->> hashtextextended($1::text, 0)::text)::bigint',
+                    space, (SELECT reltype::regtype FROM pg_class WHERE oid = target), ranks);
+                EXECUTE format('GRANT EXECUTE ON FUNCTION %s.armadillo_row_order TO PUBLIC', space);
+                EXECUTE format('CREATE INDEX armadillo_row_order ON %s (%s.armadillo_row_order(%1$s.*))', target, space);
+            END
+            """,
+            cancellationToken);
+
+    /// <summary>Commits, and returns the storage of the locked relations by their OIDs.</summary>
+    /// <remarks>A query that reads a catalog would take longer to plan than the commit takes.</remarks>
+    public async Task<Dictionary<uint, RelationStorage>> CommitAsync(CancellationToken cancellationToken)
+    {
+        var rows = _wanted.Select(relation =>
+            $"('{relation.Id}'::oid, pg_relation_filenode('{relation.Id}'), "
+            + $"pg_relation_size('{relation.Id}', 'main'), pg_total_relation_size('{relation.Id}'))");
+        var storage = await connection.QueryAsync(
+            $"COMMIT; VALUES {string.Join(", ", rows)}",
+            row => (row.GetFieldValue<uint>(0), new RelationStorage(row.GetFieldValue<uint>(1), row.GetInt64(2), row.GetInt64(3))),
+            cancellationToken).ConfigureAwait(false);
+        return storage.ToDictionary();
+    }
+
+    /// <summary>RESTART is the only way to lock a sequence, and it also makes sessions discard the values in their CACHE.</summary>
+    private static string BuildLockStatement(Relation relation) => relation.Kind == RelationKind.Sequence
+        ? $"ALTER SEQUENCE {relation.Name} RESTART"
+        : $"LOCK TABLE ONLY {relation.Name} IN EXCLUSIVE MODE";
+
+    /// <summary>Rewrites a table in the order of the index <c>armadillo_row_order</c>, which the given PL/pgSQL creates.</summary>
+    private async Task<string?> TryClusterAsync(Relation table, string createIndex, CancellationToken cancellationToken)
     {
         // A wait in the queue of the lock could make a reader that goes on to write the victim of a deadlock.
         var sql = $"""
@@ -74,6 +118,7 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
             DO $$
             DECLARE
                 target regclass := {table.Id}::oid;
+                space regnamespace := (SELECT relnamespace FROM pg_class WHERE oid = target);
                 clustered name := (
                     SELECT relname FROM pg_index JOIN pg_class ON oid = indexrelid WHERE indrelid = target AND indisclustered);
             BEGIN
@@ -91,9 +136,10 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
                         PERFORM pg_sleep(0.005);
                     END;
                 END LOOP;
-                EXECUTE format('CREATE INDEX armadillo_row_order ON %s ((0))', target);
+                {createIndex};
                 EXECUTE format('CLUSTER %s USING armadillo_row_order', target);
-                EXECUTE format('DROP INDEX %s.armadillo_row_order', (SELECT relnamespace::regnamespace FROM pg_class WHERE oid = target));
+                EXECUTE format('DROP INDEX %s.armadillo_row_order', space);
+                EXECUTE format('DROP FUNCTION IF EXISTS %s.armadillo_row_order', space);
                 IF clustered IS NOT NULL THEN
                     EXECUTE format('ALTER TABLE %s CLUSTER ON %I', target, clustered);
                 END IF;
@@ -114,25 +160,6 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
             return e.MessageText;
         }
     }
-
-    /// <summary>Commits, and returns the storage of the locked relations by their OIDs.</summary>
-    /// <remarks>A query that reads a catalog would take longer to plan than the commit takes.</remarks>
-    public async Task<Dictionary<uint, RelationStorage>> CommitAsync(CancellationToken cancellationToken)
-    {
-        var rows = _wanted.Select(relation =>
-            $"('{relation.Id}'::oid, pg_relation_filenode('{relation.Id}'), "
-            + $"pg_relation_size('{relation.Id}', 'main'), pg_total_relation_size('{relation.Id}'))");
-        var storage = await connection.QueryAsync(
-            $"COMMIT; VALUES {string.Join(", ", rows)}",
-            row => (row.GetFieldValue<uint>(0), new RelationStorage(row.GetFieldValue<uint>(1), row.GetInt64(2), row.GetInt64(3))),
-            cancellationToken).ConfigureAwait(false);
-        return storage.ToDictionary();
-    }
-
-    /// <summary>RESTART is the only way to lock a sequence, and it also makes sessions discard the values in their CACHE.</summary>
-    private static string BuildLockStatement(Relation relation) => relation.Kind == RelationKind.Sequence
-        ? $"ALTER SEQUENCE {relation.Name} RESTART"
-        : $"LOCK TABLE ONLY {relation.Name} IN EXCLUSIVE MODE";
 
     private async Task BeginAsync(CancellationToken cancellationToken)
     {

@@ -1,6 +1,9 @@
+using Armadillo.Testing.Postgres.Databases;
+using Npgsql;
+
 namespace Armadillo.Testing.Postgres.Baselines;
 
-/// <summary>The file with the rows of one large table at the baseline. A row is known by its number in the file.</summary>
+/// <summary>The file with the rows of one table at the baseline. A row is known by its number in the file.</summary>
 internal sealed class RowFile(string path)
 {
     /// <summary>Where each row begins, and where the last one ends.</summary>
@@ -32,6 +35,30 @@ internal sealed class RowFile(string path)
 
     /// <summary>Begins a search for some of the rows, whose numbers are in ascending order.</summary>
     public Search Expect(FileStream file, List<int> rows) => new(this, file, rows);
+
+    /// <summary>Deletes the surplus rows first, so that no unique value is in the way, and inserts the missing ones.</summary>
+    public async Task RestoreAsync(
+        NpgsqlConnection connection, Relation table, List<RowPosition> surplus, List<int> missing, CancellationToken cancellationToken)
+    {
+        if (surplus.Count > 0)
+        {
+            // The subquery hides the number of positions from the planner, which would scan the table for many.
+            var positions = $"ARRAY(SELECT unnest({RowPosition.ToArray(surplus)}))";
+            await connection.ExecuteAsync([$"DELETE FROM ONLY {table.Name} WHERE ctid = ANY ({positions})"], cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        if (missing.Count > 0)
+        {
+            using var file = Open();
+            var import = await connection.BeginImportAsync($"COPY {table.Name} FROM STDIN", cancellationToken).ConfigureAwait(false);
+            await using var endsImport = import.ConfigureAwait(false);
+            foreach (var row in missing)
+            {
+                await import.BaseStream.WriteAsync(Read(file, row), cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
 
     private static int Hash(ReadOnlySpan<byte> line)
     {

@@ -19,11 +19,15 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
         FROM pg_class c WHERE relkind = 'r' AND relpersistence <> 't' AND pg_relation_size(oid) > 0
         """;
 
-    private readonly Dictionary<uint, ReloadedTable> _tablesWithRows = [];
+    private readonly Dictionary<uint, RestoreTable> _tablesWithRows = [];
     private readonly Dictionary<uint, LargeTable> _largeTables = [];
 
     /// <summary>The small tables with rows whose changes the log does not show: the query for a checksum, and its result.</summary>
     private readonly Dictionary<uint, (string Query, string Checksum)> _checksums = [];
+
+    /// <returns>Why the order of the rows could not be restored; null when nothing is known against it.</returns>
+    private delegate Task<string?> RestoreTable(
+        NpgsqlConnection connection, ResetTransaction transaction, CancellationToken cancellationToken);
 
     public List<LargeTable> LargeTables => [.. _largeTables.Values];
 
@@ -45,7 +49,7 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
             var isFollowed = hasLog && table.IsLogged;
             if (restoresRowOrder || !mayBeLarge || columns.Length == 0)
             {
-                await ExportAsync(connection, table, cancellationToken).ConfigureAwait(false);
+                await connection.ExportTableAsync(table.Name, GetPath(table), cancellationToken).ConfigureAwait(false);
             }
             else if (await LargeTable.SaveAsync(connection, table, columns, GetPath(table), isFollowed, cancellationToken)
                 .ConfigureAwait(false) is { } large)
@@ -59,7 +63,17 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
                 continue;
             }
 
-            _tablesWithRows[table.Id] = new ReloadedTable(table, GetPath(table));
+            if ((table.IsDecodable || table.HasApproximateIndex) && columns.Length > 0)
+            {
+                var patched = new PatchedTable(table, columns, GetPath(table));
+                await patched.SaveAsync(connection, cancellationToken).ConfigureAwait(false);
+                _tablesWithRows[table.Id] = patched.PatchAsync;
+            }
+            else
+            {
+                _tablesWithRows[table.Id] = new ReloadedTable(table, GetPath(table)).ReloadAsync;
+            }
+
             if (!isFollowed)
             {
                 unfollowed[table.Id] = SelectChecksum(table, columns);
@@ -119,7 +133,7 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
         foreach (var table in plan.Reloaded.Where(table => _tablesWithRows.ContainsKey(table.Id)))
         {
             var start = Stopwatch.GetTimestamp();
-            if (await _tablesWithRows[table.Id].ReloadAsync(connection, transaction, cancellationToken).ConfigureAwait(false) is { } reason)
+            if (await _tablesWithRows[table.Id](connection, transaction, cancellationToken).ConfigureAwait(false) is { } reason)
             {
                 note($"the order of the rows in table {table.PlainName} could not be restored: {reason}");
             }
@@ -155,18 +169,10 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
         return checksums;
     }
 
-    private async Task ExportAsync(NpgsqlConnection connection, Relation table, CancellationToken cancellationToken)
-    {
-        // The streams below Npgsql's reader and writer, because a decoder would drop a leading U+FEFF.
-        using var rows = await connection.BeginExportAsync($"COPY {table.Name} TO STDOUT", cancellationToken).ConfigureAwait(false);
-        using var file = File.Create(GetPath(table));
-        await rows.BaseStream.CopyToAsync(file, cancellationToken).ConfigureAwait(false);
-    }
-
     private string GetPath(Relation table) => Path.Combine(directory, table.Id.ToString(CultureInfo.InvariantCulture));
 }
 
 /// <summary>How the tables of a database get back to the baseline.</summary>
-/// <param name="Reloaded">The small tables, whose rows are all replaced.</param>
+/// <param name="Reloaded">The small tables, whose rows get their order back too.</param>
 /// <param name="Undone">The changes of the large tables.</param>
 internal sealed record RowPlan(List<Relation> Reloaded, List<RowChanges> Undone);

@@ -9,7 +9,7 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// </summary>
 internal sealed class TableGrowth
 {
-    /// <summary>A table of one page has no gaps before its last row. Large values and indexes only cost space.</summary>
+    /// <summary>A table of one page has no gaps before its last row. Large values and exact indexes only cost space.</summary>
     private const string LimitQuery = """
         SELECT oid, CASE WHEN size <= page THEN page ELSE 4 * size END, 4 * pg_total_relation_size(oid) + 8 * 1024 * 1024
         FROM pg_class, pg_relation_size(oid) size, CAST(current_setting('block_size') AS bigint) page
@@ -28,7 +28,8 @@ internal sealed class TableGrowth
     public async Task<List<Relation>> CompactAsync(
         NpgsqlConnection connection, List<Relation> tables, Dictionary<uint, RelationStorage> storage, CancellationToken cancellationToken)
     {
-        var grown = tables.FindAll(table => _limits.TryGetValue(table.Id, out var limit)
+        // A rebuilt approximate index would return other rows. See ApproximateIndexes.
+        var grown = tables.FindAll(table => !table.HasApproximateIndex && _limits.TryGetValue(table.Id, out var limit)
             && (storage[table.Id].RowBytes > limit.Rows || storage[table.Id].TotalBytes > limit.Total));
         foreach (var table in grown)
         {

@@ -84,7 +84,8 @@ internal sealed class DataDirectory(
 
         if (exitCode != 0)
         {
-            throw new SpecException("Postgres", [$"initdb could not create a data directory in '{directories.Data}': {output[Math.Max(0, output.IndexOf("initdb: ", StringComparison.Ordinal))..]}"]);
+            var cause = InitializationErrors.Describe(output, locale);
+            throw new SpecException("Postgres", [$"initdb could not create a data directory in '{directories.Data}': {cause}"]);
         }
 
         File.Delete(passwordFile);

@@ -3,20 +3,24 @@ using Armadillo.Testing.Postgres.Databases;
 namespace Armadillo.Testing.Postgres.Data;
 
 /// <summary>
-/// Gives the tests' user the objects that a dump has given to a superuser, as if it had been written with <c>--no-owner</c>. At any sign
+/// Gives the tests' user the objects that a dump has given to another role, as if it had been written with <c>--no-owner</c>. At any sign
 /// that the suite manages privileges, all objects keep their owner: a table without a grant is then withheld on purpose.
 /// </summary>
 /// <param name="access">The server, whose template is being migrated.</param>
-internal sealed class DumpOwnership(PostgresAccess access)
+/// <param name="inheritsRoles">Whether the user has the rights of every owner except a superuser anyway.</param>
+internal sealed class DumpOwnership(PostgresAccess access, bool inheritsRoles)
 {
     private const string Key = "catalog || '/' || id";
 
     private readonly HashSet<string> _dumped = [];
 
-    /// <summary>The SQL condition for a row of <see cref="OwnedObjects"/> that a dump may have given to a superuser.</summary>
-    public string BelongsToSuperuser => $"""
-        owner IN (SELECT oid FROM pg_roles WHERE rolsuper) AND owner <> {UserId} AND (kind, name) <> ('SCHEMA', 'public')
-        AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND deptype = 'e')
+    /// <summary>The SQL condition for a row of <see cref="OwnedObjects"/> that a dump may have given to another role.</summary>
+    /// <remarks>The constructors of a range type always belong to the first superuser.</remarks>
+    public string HasForeignOwner => $"""
+        owner IN (SELECT oid FROM pg_roles WHERE rolsuper OR NOT {inheritsRoles})
+        AND owner <> {UserId} AND (kind, name) <> ('SCHEMA', 'public')
+        AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id
+            AND (deptype = 'e' OR (deptype = 'i' AND kind = 'ROUTINE')))
         """;
 
     /// <summary>The SQL condition that the suite manages no privileges on the objects in <c>dumped</c>.</summary>
@@ -51,10 +55,10 @@ internal sealed class DumpOwnership(PostgresAccess access)
         return [.. scripts.Where(script => script.Statements.Count > 0).Select(script => script.Migration)];
     }
 
-    /// <summary>Runs a dump, and notes what it has given to a superuser.</summary>
+    /// <summary>Runs a dump, and notes what it has given to another role.</summary>
     public async Task LoadAsync(Func<Task> runAsync, CancellationToken cancellationToken)
     {
-        var query = $"SELECT {Key} FROM objects WHERE {BelongsToSuperuser}";
+        var query = $"SELECT {Key} FROM objects WHERE {HasForeignOwner}";
         var before = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
         await runAsync().ConfigureAwait(false);
         var after = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
@@ -85,11 +89,6 @@ internal sealed class DumpOwnership(PostgresAccess access)
             .ConfigureAwait(false);
     }
 
-    private async Task<List<string>> QueryAsync(string query, CancellationToken cancellationToken)
-    {
-        var dataSource = access.CreateSuperuserDataSource(access.Names.Template);
-        await using var closesConnections = dataSource.ConfigureAwait(false);
-        using var command = dataSource.CreateCommand($"{OwnedObjects.Definition} {query}");
-        return await command.ReadRowsAsync(row => row.GetString(0), cancellationToken).ConfigureAwait(false);
-    }
+    private Task<List<string>> QueryAsync(string query, CancellationToken cancellationToken) =>
+        access.QueryAsync(access.Names.Template, $"{OwnedObjects.Definition} {query}", cancellationToken);
 }

@@ -10,6 +10,10 @@ internal static partial class NamedDatabases
         + "CREATE DATABASE and \\connect for the tests' database. In place of its name, write :\"DBNAME\" in a script, as in "
         + "ALTER DATABASE :\"DBNAME\" SET ..., or use the database of the connection string in code.";
 
+    public const string CronRemedy = "pg_cron runs the jobs of one database, and never those of the template in which migrations run. Set "
+        + "cron.database_name to the spec's Database, set Superuser, and create the extension and its jobs when the application starts, "
+        + "or in OnStartedAsync.";
+
     /// <summary>Leaves out the tables of the server and of extensions.</summary>
     private const string HasTablesQuery = """
         SELECT EXISTS (SELECT FROM pg_class c WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND relpersistence <> 't'
@@ -18,7 +22,15 @@ internal static partial class NamedDatabases
         """;
 
     /// <summary>Returns what to append to the error of a migration; empty if the error is about something else.</summary>
-    public static string FindHint(string error) => NameError().IsMatch(error) ? $"\n{Remedy}" : "";
+    public static string FindHint(string error)
+    {
+        if (error.Contains("can only create extension in database", StringComparison.Ordinal))
+        {
+            return $"\nDo not name the template in cron.database_name. {CronRemedy}";
+        }
+
+        return NameError().IsMatch(error) ? $"\n{Remedy}" : "";
+    }
 
     /// <summary>Looks at a server that the library has started, after its migrations.</summary>
     /// <exception cref="MigrationException">They have left the template empty, and filled another database.</exception>

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Postgres.Roles;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Data;
@@ -19,21 +20,18 @@ internal static class TemplateDatabase
 
         // The cached data has neither the name of the main database nor the password that the spec asks for.
         var access = PostgresAccess.FromInstance(server);
+        var applicationUser = access.Names.ApplicationUser;
         access = access with { Names = PostgresNames.Create(database: null, access.Names.User), TestPassword = access.DerivedPassword };
-        var user = PostgresAccess.Quote(access.Names.User);
-        await access.AdministerAsync(
-            cancellationToken,
-
-            // As in most containers for development, migrations may create roles and extensions. Tests may create databases, as EnsureCreated() does.
-            $"CREATE ROLE {user} LOGIN SUPERUSER CREATEDB PASSWORD '{access.TestPassword}'",
-            $"CREATE DATABASE {access.Names.Template} OWNER {user}").ConfigureAwait(false);
-        await MigrateAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
+        await MigrateWithRolesAsync(plan, access, applicationUser, server, cancellationToken).ConfigureAwait(false);
         if (plan.Migrations.Count > 0)
         {
             await NamedDatabases.ThrowIfTablesAreElsewhereAsync(access, cancellationToken).ConfigureAwait(false);
         }
 
-        await CompleteAsync(access, grantedRoles: "rolname !~ '^pg_'", "file_copy", cancellationToken).ConfigureAwait(false);
+        // Beside an application user, the owner stays a superuser, and needs no memberships.
+        var grantedRoles = applicationUser is null ? "rolname !~ '^pg_'" : "false";
+        var grantRoles = RoleMemberships.BuildStatement(access, grantedRoles, plan.InheritsRoles, isExistingServer: false);
+        await CompleteAsync(access, grantRoles, "file_copy", cancellationToken).ConfigureAwait(false);
         if (!data.CanStore)
         {
             return;
@@ -59,10 +57,11 @@ internal static class TemplateDatabase
         }
         catch (PostgresException e)
         {
-            throw new MigrationException($"An extension could not be created: {e.MessageText}. {e.Hint ?? e.Detail}", e);
+            var hint = NamedDatabases.FindHint(e.MessageText);
+            throw new MigrationException($"An extension could not be created: {e.MessageText}. {e.Hint ?? e.Detail}{hint}", e);
         }
 
-        var ownership = new DumpOwnership(access);
+        var ownership = new DumpOwnership(access, plan.InheritsRoles);
         foreach (var migration in plan.Migrations)
         {
             // A new one for each, so that its data source knows the types of earlier migrations.
@@ -80,10 +79,12 @@ internal static class TemplateDatabase
             catch (MigrationException e)
             {
                 var folders = Migration.CreateReport(plan.Migrations).DescribeFailure(migration.FolderMigration);
-                throw new MigrationException(e.Message + folders, e.InnerException);
+                throw new MigrationException(e.Message + RoleHints.ExplainMigration(e.Message, names) + folders, e.InnerException);
             }
-
-            await database.CloseConnectionsAsync().ConfigureAwait(false);
+            finally
+            {
+                await database.CloseConnectionsAsync().ConfigureAwait(false);
+            }
         }
 
         await ownership.TransferAsync(cancellationToken).ConfigureAwait(false);
@@ -99,24 +100,12 @@ internal static class TemplateDatabase
 
     /// <summary>Closes the migrated template, and creates its first copy.</summary>
     /// <param name="access">The server.</param>
-    /// <param name="grantedRoles">A condition on <c>pg_roles</c> that holds for those that the migrations have created.</param>
+    /// <param name="grantRoles">The statement from <see cref="RoleMemberships"/>.</param>
     /// <param name="strategy">How the template is copied.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    public static async Task CompleteAsync(PostgresAccess access, string grantedRoles, string strategy, CancellationToken cancellationToken)
+    public static async Task CompleteAsync(PostgresAccess access, string grantRoles, string strategy, CancellationToken cancellationToken)
     {
-        var (template, user) = (access.Names.Template, SqlText.Literal(access.Names.User));
-
-        // Lets tests use SET ROLE. Members of the test user's role cannot be granted to it.
-        var grantRoles = "DO " + SqlText.Literal($"""
-            DECLARE role name;
-            BEGIN
-                FOR role IN SELECT rolname FROM pg_roles
-                    WHERE {grantedRoles} AND NOT rolsuper AND NOT pg_has_role(oid, {user}, 'MEMBER')
-                LOOP
-                    EXECUTE format('GRANT %I TO %I', role, {user});
-                END LOOP;
-            END
-            """);
+        var template = access.Names.Template;
 
         // With statistics, Npgsql reads the types of each copy faster.
         await access.ExecuteAsync(
@@ -129,6 +118,31 @@ internal static class TemplateDatabase
         // Migrations may leave idle connections in a pool, with which the template could not be copied.
         var terminate = $"SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = '{template}'";
         await access.AdministerAsync(cancellationToken, [terminate, .. access.BuildCloneStatements(1, strategy)]).ConfigureAwait(false);
+    }
+
+    private static async Task MigrateWithRolesAsync(
+        MigrationPlan plan, PostgresAccess access, string? applicationUser, Instance server, CancellationToken cancellationToken)
+    {
+        if (applicationUser is null)
+        {
+            await CreateAndMigrateAsync().ConfigureAwait(false);
+            return;
+        }
+
+        var role = new ApplicationRole(access, applicationUser);
+        await role.MigrateAsync(CreateAndMigrateAsync, server, cancellationToken).ConfigureAwait(false);
+
+        async Task CreateAndMigrateAsync()
+        {
+            // As in most containers for development, migrations may create roles and extensions. Tests may create databases, as
+            // EnsureCreated() does.
+            var user = PostgresAccess.Quote(access.Names.User);
+            await access.AdministerAsync(
+                cancellationToken,
+                $"CREATE ROLE {user} LOGIN SUPERUSER CREATEDB PASSWORD '{access.TestPassword}'",
+                $"CREATE DATABASE {access.Names.Template} OWNER {user}").ConfigureAwait(false);
+            await MigrateAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <exception cref="MigrationException">Something that a migration has begun has not ended, so its result would be missing.</exception>
@@ -171,9 +185,11 @@ internal static class TemplateDatabase
 /// <param name="Dumps">Those of them whose objects the tests' user may take over.</param>
 /// <param name="CreateDataSource">Creates the data sources of migrations that are code.</param>
 /// <param name="GetInstallation">Returns the programs that run SQL; null for those of the server's container.</param>
+/// <param name="InheritsRoles">Whether the tests' user gets the privileges of the roles that they create.</param>
 internal sealed record MigrationPlan(
     IReadOnlyList<string> Extensions,
     IReadOnlyList<Migration> Migrations,
     IReadOnlyList<Migration> Dumps,
     Func<string, NpgsqlDataSource> CreateDataSource,
-    Func<PostgresInstallation?> GetInstallation);
+    Func<PostgresInstallation?> GetInstallation,
+    bool InheritsRoles);

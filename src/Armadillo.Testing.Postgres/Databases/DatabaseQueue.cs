@@ -165,6 +165,11 @@ internal sealed class DatabaseQueue(
 
         _dropListener.Remove(database);
         await database.CloseConnectionsAsync(keepsDataSource: NpgsqlVersions.MustReuseDataSources).ConfigureAwait(false);
+        if (LogicalSlots.MayExist(superuserClient.Server, settings) && !_shutdownTokenSource.IsCancellationRequested)
+        {
+            await LogicalSlots.DropAsync(superuserClient, database.Name).ConfigureAwait(false);
+        }
+
         lock (_lock)
         {
             // Hundreds may wait to be dropped, and even a disposed data source is large.
@@ -324,6 +329,7 @@ internal sealed class DatabaseQueue(
         new(number, superuserClient.Access, clientPort, pooledPort, getDataSource, ReturnAsync)
         {
             Replication = replicas,
+            CreateOwnerDataSource = createDataSource,
             Server = superuserClient.Server,
         };
 
@@ -341,7 +347,8 @@ internal sealed class DatabaseQueue(
         database.GetServerRun = () => superuserClient.ServerRun;
         try
         {
-            if (clientPort == superuserClient.Access.Port)
+            // Connections in advance would count against the limit of an application's role.
+            if (clientPort == superuserClient.Access.Port && Names.ApplicationUser is null)
             {
                 // The first connection reads the types of the database, and the first query fills its caches.
                 await database.ExecuteScalarAsync<int>("SELECT 1", cancellationToken: _shutdownTokenSource.Token).ConfigureAwait(false);

@@ -16,6 +16,24 @@ internal static class NpgsqlConnectionExtensions
         }
     }
 
+    /// <summary>Writes the rows of a table into a file, in the text format of COPY.</summary>
+    public static async Task ExportTableAsync(this NpgsqlConnection connection, string table, string path, CancellationToken token)
+    {
+        // The streams below Npgsql's reader and writer, because a decoder would drop a leading U+FEFF.
+        using var rows = await connection.BeginExportAsync($"COPY {table} TO STDOUT", token).ConfigureAwait(false);
+        using var file = File.Create(path);
+        await rows.BaseStream.CopyToAsync(file, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Adds the rows of a file from <see cref="ExportTableAsync"/> to a table.</summary>
+    public static async Task ImportTableAsync(this NpgsqlConnection connection, string table, string path, CancellationToken token)
+    {
+        using var file = File.OpenRead(path);
+        var rows = await connection.BeginImportAsync($"COPY {table} FROM STDIN", token).ConfigureAwait(false);
+        await using var endsImport = rows.ConfigureAwait(false);
+        await file.CopyToAsync(rows.BaseStream, token).ConfigureAwait(false);
+    }
+
     /// <summary>Runs a query.</summary>
     public static async Task<List<T>> QueryAsync<T>(
         this NpgsqlConnection connection, string query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)

@@ -39,14 +39,13 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
 
     /// <summary>Reads what the server was prepared with.</summary>
     public static PostgresAccess FromInstance(Instance server) => (server.Plan.Lease as IPostgresLease)?.Credentials
-        ?? FromFiles(
-            server.Endpoint!.Port, server.Directories, server.Access["database"], server.Access["user"], server.Access["password"]);
+        ?? FromFiles(server.Endpoint!.Port, server.Directories, ReadNames(server.Access), server.Access["password"]);
 
-    /// <summary>Returns the access to a server that this library has prepared. What is null has its default.</summary>
-    public static PostgresAccess FromFiles(int port, InstanceDirectories directories, string? database, string? user, string? password) =>
+    /// <summary>Returns the access to a server that this library has prepared. A null password has its default.</summary>
+    public static PostgresAccess FromFiles(int port, InstanceDirectories directories, PostgresNames names, string? password) =>
         new(port, File.ReadAllText(GetPasswordFile(directories)))
         {
-            Names = PostgresNames.Create(database, user),
+            Names = names,
             TestPassword = password!,
         };
 
@@ -55,9 +54,11 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     /// <param name="isPooled">Whether PgBouncer listens there.</param>
     public Dictionary<string, string> Describe(int port, bool isPooled)
     {
-        var database = new PostgresDatabase(Names.MainDatabase, Names.User, TestPassword, isPooled ? Port : port, isPooled ? port : null)
+        var database = new PostgresDatabase(
+            Names.MainDatabase, Names.TestUser, TestPassword, isPooled ? Port : port, isPooled ? port : null)
         {
             Address = Address,
+            OwnerName = Names.User,
         };
         var values = new Dictionary<string, string>(StringComparer.Ordinal)
         {
@@ -70,6 +71,13 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         if (!isPooled)
         {
             values["superuserUrl"] = GetSuperuserDatabase(port).Url;
+        }
+
+        if (!isPooled && Names.ApplicationUser is not null)
+        {
+            values["owner"] = Names.User;
+            values["ownerConnectionString"] = database.Owner.ConnectionString;
+            values["ownerUrl"] = database.Owner.Url;
         }
 
         return values;
@@ -201,6 +209,19 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         builder.ServerCompatibilityMode = ServerCompatibilityMode.NoTypeLoading;
         return builder;
     }
+
+    /// <summary>Returns the first column of a query by the superuser, as text. No session remains.</summary>
+    public async Task<List<string>> QueryAsync(string database, string query, CancellationToken cancellationToken)
+    {
+        var dataSource = CreateSuperuserDataSource(database);
+        await using var closesConnections = dataSource.ConfigureAwait(false);
+        using var command = dataSource.CreateCommand(query);
+        return await command.ReadRowsAsync(row => row.GetString(0), cancellationToken).ConfigureAwait(false);
+    }
+
+    private static PostgresNames ReadNames(IReadOnlyDictionary<string, string> values) => values.TryGetValue("owner", out var owner)
+        ? PostgresNames.Create(values["database"], owner) with { ApplicationUser = values["user"] }
+        : PostgresNames.Create(values["database"], values["user"]);
 }
 
 /// <summary>What the kit has created on a server that others run.</summary>

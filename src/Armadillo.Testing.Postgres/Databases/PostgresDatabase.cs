@@ -6,10 +6,11 @@ using Npgsql;
 
 namespace Armadillo.Testing.Postgres;
 
-/// <summary>A database and the user that owns it.</summary>
+/// <summary>A database and the user that connects to it.</summary>
 public class PostgresDatabase : IRecordableResource
 {
     private readonly Lazy<NpgsqlDataSource> _dataSource;
+    private readonly Lazy<PostgresDatabase> _owner;
     private readonly int? _pooledPort;
     private object? _connectedRun;
 
@@ -21,13 +22,31 @@ public class PostgresDatabase : IRecordableResource
         Port = port;
         _pooledPort = pooledPort;
         _dataSource = new Lazy<NpgsqlDataSource>(() => (createDataSource ?? NpgsqlDataSource.Create)(ConnectionString));
+        _owner = new Lazy<PostgresDatabase>(() => new PostgresDatabase(Name, OwnerName, Password, Port, pooledPort, CreateOwnerDataSource)
+        {
+            Address = Address,
+            Server = Server,
+            ApplicationTopology = ApplicationTopology,
+            Replication = Replication,
+            GetServerRun = GetServerRun,
+        });
     }
 
     /// <summary>The name of the database.</summary>
     public string Name { get; }
 
-    /// <summary>The user that owns the database and everything in it.</summary>
+    /// <summary>The user of the connection strings: the spec's <c>ApplicationUser</c>, or else the owner of the database.</summary>
     public string User { get; }
+
+    /// <summary>
+    /// The same database as the user that has run the migrations, to arrange and check data regardless of privileges and policies. It is
+    /// this object unless the spec has an <c>ApplicationUser</c>.
+    /// </summary>
+    public PostgresDatabase Owner => OwnerName == User ? this : _owner.Value;
+
+    internal string OwnerName { get => field ?? User; init; }
+
+    internal Func<string, NpgsqlDataSource>? CreateOwnerDataSource { get; init; }
 
     /// <summary>The password of the user.</summary>
     public string Password { get; }
@@ -152,6 +171,8 @@ public class PostgresDatabase : IRecordableResource
                 {
                     GetServerRun = replica.GetLastRun,
                     Server = replica,
+                    OwnerName = OwnerName,
+                    CreateOwnerDataSource = value.CreateDataSource,
                 };
         }
     }
@@ -202,7 +223,7 @@ public class PostgresDatabase : IRecordableResource
 
     /// <summary>Returns the same database behind other ports of the server and of PgBouncer.</summary>
     internal PostgresDatabase WithPorts(int port, int? pooledPort) =>
-        new(Name, User, Password, port, pooledPort) { Address = Address, Server = Server };
+        new(Name, User, Password, port, pooledPort) { Address = Address, Server = Server, OwnerName = OwnerName };
 
     /// <summary>Closes the connections of this object, and those of Npgsql's pools with the same connection string.</summary>
     /// <param name="keepsDataSource">Whether another database of this name will use the data source.</param>
@@ -212,6 +233,11 @@ public class PostgresDatabase : IRecordableResource
         if (_dataSource.IsValueCreated && !keepsDataSource)
         {
             await _dataSource.Value.DisposeAsync().ConfigureAwait(false);
+        }
+
+        if (_owner.IsValueCreated)
+        {
+            await _owner.Value.CloseConnectionsAsync(keepsDataSource).ConfigureAwait(false);
         }
 
         // The public way below creates the pool if there is none, and Npgsql keeps its 150 kB until the process ends.
@@ -241,6 +267,11 @@ public class PostgresDatabase : IRecordableResource
         if (_dataSource.IsValueCreated)
         {
             _dataSource.Value.ClearPool();
+        }
+
+        if (_owner.IsValueCreated)
+        {
+            _owner.Value.CloseIdleConnections();
         }
 
         foreach (var replica in Replicas)
@@ -274,9 +305,10 @@ public sealed class TestDatabase : PostgresDatabase, IAsyncDisposable
     internal TestDatabase(
         int number, PostgresAccess access, int port, int? pooledPort, Func<string, NpgsqlDataSource> createDataSource,
         Func<TestDatabase, Task> returnAsync)
-        : base(access.Names.GetDatabase(number), access.Names.User, access.TestPassword, port, pooledPort, createDataSource)
+        : base(access.Names.GetDatabase(number), access.Names.TestUser, access.TestPassword, port, pooledPort, createDataSource)
     {
         Address = access.Address;
+        OwnerName = access.Names.User;
         Number = number;
         _returnAsync = returnAsync;
     }

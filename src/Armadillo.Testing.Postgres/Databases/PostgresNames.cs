@@ -25,6 +25,14 @@ internal sealed partial record PostgresNames
     /// <summary>Owns the template and its copies, so that tests own their tables.</summary>
     public string User { get; init; } = "tester";
 
+    /// <summary>The role as which tests connect; null if that is <see cref="User"/>.</summary>
+    public string? ApplicationUser { get; init; }
+
+    public string TestUser => ApplicationUser ?? User;
+
+    /// <summary>The role through which <see cref="User"/> is a member of the migrations' roles without inheriting from them.</summary>
+    public string MembershipRole { get; init; } = "armadillo_roles";
+
     public string Template { get; init; } = "template_tests";
 
     /// <summary>What the names of the copies begin with. It needs no quotes.</summary>
@@ -45,9 +53,20 @@ internal sealed partial record PostgresNames
     };
 
     /// <summary>Says why a database or a user cannot have these names.</summary>
-    public static IEnumerable<string> FindProblems(string? database, string? user)
+    public static IEnumerable<string> FindProblems(string? database, string? user, string? applicationUser)
     {
-        foreach (var (property, name, reserved) in new[] { ("Database", database, ReservedDatabase()), ("User", user, ReservedUser()) })
+        if (applicationUser == Standard || applicationUser == (user ?? Default.User))
+        {
+            yield return $"ApplicationUser is '{applicationUser}', which is a superuser here; it must differ from User and from postgres.";
+        }
+
+        (string, string?, Regex)[] names =
+        [
+            ("Database", database, ReservedDatabase()),
+            ("User", user, ReservedUser()),
+            ("ApplicationUser", applicationUser, ReservedUser()),
+        ];
+        foreach (var (property, name, reserved) in names)
         {
             if (name is not null && (Encoding.UTF8.GetByteCount(name) is 0 or > MaxLength || name.Any(char.IsControl)))
             {

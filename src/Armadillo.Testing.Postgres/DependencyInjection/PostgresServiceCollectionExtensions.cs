@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Baselines;
+using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Idle;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -30,10 +31,12 @@ public static class PostgresServiceCollectionExtensions
                 server.Instance.Plan.Lease is null ? new PostgresBaseline(server) : new ExistingServerBaseline(server))
             .WithBaselines(static server => server.Replicas.Select(replica => new ReplicaBaseline(server, replica)))
             .WithBaseline(PgBouncerBaseline.Of)
+            .WithFailureHint(static (server, failure) => server.OwnerHint.ExplainFailure(failure))
             .WithAdvice("permission denied to create extension", SuperuserAdvice)
             .WithAdvice("too many clients already", ConnectionAdvice)
             .WithAdvice("remaining connection slots are reserved", ConnectionAdvice)
-            .WithFailureHint(static (server, failure) => server.OwnerHint.ExplainFailure(failure))
+            .WithAdvice("was not created in this database", LogicalSlots.Advice)
+            .WithFailureHint(static (_, failure) => LogicalSlots.NameConflict().IsMatch(failure) ? LogicalSlots.Advice : null)
             .WithActivityProbe(static server => server.Instance, static server => new PostgresProbe(server))
             .WithRecordReader(static server => server.Instance, static server => new Records.PostgresRecords(server))
             .WithResourceReader<TestDatabase>(static (server, database) =>

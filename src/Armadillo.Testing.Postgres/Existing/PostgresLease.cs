@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Armadillo.Testing.Postgres.Confinement;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Postgres.Roles;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Existing;
@@ -57,6 +58,7 @@ internal sealed class PostgresLease : IPostgresLease
                 Prefix = prefix,
                 Template = $"{prefix}_template",
                 User = prefix,
+                MembershipRole = $"{prefix}_roles",
             },
         };
         var lease = new PostgresLease(credentials, request);
@@ -105,8 +107,15 @@ internal sealed class PostgresLease : IPostgresLease
                 throw new MigrationException($"{e.Message}\nOn this server, {string.Join("; ", _notes)}.", e.InnerException);
             }
 
-            await TemplateDatabase.CompleteAsync(Credentials, FilterRolesOfMigrations(earlierRoles), "wal_log", cancellationToken)
-                .ConfigureAwait(false);
+            var grantRoles = RoleMemberships.BuildStatement(
+                Credentials, FilterRolesOfMigrations(earlierRoles), plan.InheritsRoles, isExistingServer: true);
+            await TemplateDatabase.CompleteAsync(Credentials, grantRoles, "wal_log", cancellationToken).ConfigureAwait(false);
+        }
+
+        var slotQuery = $"SELECT slot_name::text FROM pg_replication_slots WHERE database = '{Names.Template}'";
+        foreach (var slot in await QueryAsync(slotQuery, cancellationToken).ConfigureAwait(false))
+        {
+            _notes.Add($"the replication slot {slot} stays with the template, where tests cannot use it; create it in the test");
         }
 
         if (_request.IsSuperuser)
@@ -198,12 +207,16 @@ internal sealed class PostgresLease : IPostgresLease
             await ApplySettingAsync(name, value, cancellationToken).ConfigureAwait(false);
         }
 
-        await _session.ExecuteAsync(
-            [
-                $"CREATE DATABASE {Names.Template} OWNER {User} TEMPLATE template0 ENCODING 'UTF8' "
-                    + $"LOCALE_PROVIDER libc LOCALE {SqlText.Literal(_request.Locale)} {Databases.Sign(Names.Template)}",
-            ],
-            cancellationToken).ConfigureAwait(false);
+        var create = $"CREATE DATABASE {Names.Template} OWNER {User} TEMPLATE template0 ENCODING 'UTF8' "
+            + $"LOCALE_PROVIDER libc LOCALE {SqlText.Literal(_request.Locale)} {Databases.Sign(Names.Template)}";
+        try
+        {
+            await _session.ExecuteAsync([create], cancellationToken).ConfigureAwait(false);
+        }
+        catch (PostgresException e) when (InitializationErrors.FindRemedy(e.MessageText, _request.Locale) is { Length: > 0 } remedy)
+        {
+            throw CreateException($"reports: {e.MessageText}{remedy}");
+        }
     }
 
     /// <summary>Sets it for the sessions of the user. A setting of the whole server must have the value already.</summary>

@@ -46,7 +46,7 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
 
     public override ConnectCommand GetConnectCommand()
     {
-        var database = isolated ?? server.Queue.MainDatabase;
+        var database = (isolated ?? server.Queue.MainDatabase).Owner;
         var client = server.Installation?.GetPath("psql") is { } path && File.Exists(path) ? path : "psql";
         var port = server.Access.Port.ToString(CultureInfo.InvariantCulture);
         return new ConnectCommand(client, ["-h", database.Host, "-p", port, "-U", database.User, "-d", database.Name])

@@ -2,11 +2,12 @@ using System.Text.RegularExpressions;
 using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Postgres.Roles;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres;
 
-/// <summary>Names the line of a migration that has given away an object to which a test was denied access.</summary>
+/// <summary>Names the line of a migration, or the setting, because of which a test was denied access to an object.</summary>
 /// <param name="server">The server.</param>
 internal sealed partial class OwnerHint(PostgresServer server)
 {
@@ -19,6 +20,11 @@ internal sealed partial class OwnerHint(PostgresServer server)
     /// <returns>Null unless the text has such a denial, and the server confirms who owns the object.</returns>
     public string? ExplainFailure(string failure)
     {
+        if (server.Spec.ApplicationUser is { } applicationUser)
+        {
+            return RoleHints.ExplainFailure(failure, applicationUser, server.Instance.Name);
+        }
+
         try
         {
             return Denial().Matches(failure).DistinctBy(denial => denial.Value).Select(Explain).FirstOrDefault(hint => hint is not null);
@@ -34,12 +40,18 @@ internal sealed partial class OwnerHint(PostgresServer server)
 
     private string? Explain(Match denial)
     {
-        if (Statements.Count == 0)
+        var (kind, rest) = (denial.Groups["kind"].Value, denial.Groups["rest"].Value);
+        if (!server.Spec.InheritRoles && FindUninheritedRoles(kind, rest) is [_, ..] roles)
+        {
+            return $"The tests' user does not inherit the privileges and policies of {string.Join(", ", roles)}. Connect as such a role "
+                + $"with ApplicationUser, use SET ROLE, or set Postgres:{nameof(PostgresSpec.InheritRoles)} to true.";
+        }
+
+        if (denial.Groups["policy"].Success || Statements.Count == 0)
         {
             return null;
         }
 
-        var (kind, rest) = (denial.Groups["kind"].Value, denial.Groups["rest"].Value);
         var hints =
             from owned in ListForeignObjects(kind, rest)
             where BeginsWithName(rest, owned.Name)
@@ -62,8 +74,36 @@ internal sealed partial class OwnerHint(PostgresServer server)
         return $"{remedy}{nameof(PostgresSpec.Superuser)} = true in the {nameof(PostgresSpec)}.";
     }
 
+    /// <summary>Lists the roles of the migrations that own an object, have a grant or a policy on it, or may use all data.</summary>
+    private List<string> FindUninheritedRoles(string kind, string text)
+    {
+        var query = $"""
+            SELECT DISTINCT name, pg_get_userbyid(roleid)::text FROM named, pg_auth_members
+            WHERE member = to_regrole('{server.Access.Names.MembershipRole}') AND NOT pg_has_role($2::name, roleid, 'USAGE')
+                AND (pg_has_role(roleid, owner, 'USAGE')
+                    OR pg_has_role(roleid, 'pg_read_all_data', 'USAGE') OR pg_has_role(roleid, 'pg_write_all_data', 'USAGE')
+                    OR EXISTS (SELECT FROM pg_shdepend WHERE (classid, objid, refobjid) = (catalog, id, roleid))
+                    OR EXISTS (SELECT FROM pg_policy WHERE polrelid = id AND roleid = ANY (polroles)))
+            ORDER BY 2
+            """;
+        var rows = Query(kind, text, query, row => (Object: row.GetString(0), Role: row.GetString(1)));
+        return [.. rows.Where(row => BeginsWithName(text, row.Object)).Select(row => row.Role).Distinct()];
+    }
+
     /// <summary>Lists the objects whose names occur in a text, and whose owner's privileges the tests' user lacks.</summary>
     private List<ForeignObject> ListForeignObjects(string kind, string text)
+    {
+        var ownership = new DumpOwnership(server.Access, server.Spec.InheritRoles);
+        var query = $"""
+            , dumped AS (SELECT * FROM objects WHERE id >= 16384 AND {ownership.HasForeignOwner})
+            SELECT name, pg_get_userbyid(owner)::text, ({ownership.HasForeignOwner} AND {ownership.IsUnrestricted}) IS TRUE FROM named
+            WHERE NOT pg_has_role($2::name, owner, 'USAGE')
+            """;
+        return Query(kind, text, query, row => new ForeignObject(row.GetString(0), row.GetString(1), row.GetBoolean(2)));
+    }
+
+    /// <summary>Runs a query in which <c>named</c> has the objects whose names occur in a text, and <c>$2</c> is the tests' user.</summary>
+    private List<T> Query<T>(string kind, string text, string query, Func<NpgsqlDataReader, T> read)
     {
         var kinds = kind switch
         {
@@ -76,28 +116,27 @@ internal sealed partial class OwnerHint(PostgresServer server)
         builder.Pooling = false;
         builder.Timeout = TimeoutSeconds;
         builder.CommandTimeout = TimeoutSeconds;
-        var ownership = new DumpOwnership(server.Access);
         using var dataSource = NpgsqlDataSource.Create(builder);
         using var command = dataSource.CreateCommand($"""
             {OwnedObjects.Definition}
-            , dumped AS (SELECT * FROM objects WHERE id >= 16384 AND {ownership.BelongsToSuperuser})
-            SELECT name, pg_get_userbyid(owner)::text, ({ownership.BelongsToSuperuser} AND {ownership.IsUnrestricted}) IS TRUE FROM objects
-            WHERE kind IN ({kinds}) AND strpos($1, name) > 0 AND NOT pg_has_role($2::name, owner, 'USAGE')
+            , named AS (SELECT * FROM objects WHERE kind IN ({kinds}) AND strpos($1, name) > 0)
+            {query}
             """);
         command.Parameters.Add(new NpgsqlParameter { Value = text });
         command.Parameters.Add(new NpgsqlParameter { Value = server.Access.Names.User });
         using var reader = command.ExecuteReader();
-        var objects = new List<ForeignObject>();
+        var rows = new List<T>();
         while (reader.Read())
         {
-            objects.Add(new ForeignObject(reader.GetString(0), reader.GetString(1), reader.GetBoolean(2)));
+            rows.Add(read(reader));
         }
 
-        return objects;
+        return rows;
     }
 
     [GeneratedRegex(
-        "(permission denied for|must be owner of) (?<kind>(foreign )?table|(materialized )?view|relation|sequence|schema|type|domain"
+        "(permission denied for|must be owner of|(?<policy>violates row-level security policy for)) "
+        + "(?<kind>(foreign )?table|(materialized )?view|relation|sequence|schema|type|domain"
         + @"|function|procedure|routine|aggregate|large object) (?<rest>[^\r\n]+)",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Denial();

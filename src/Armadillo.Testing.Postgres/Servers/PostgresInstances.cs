@@ -40,6 +40,12 @@ public sealed class PostgresInstances
                 $"{_server.Instance.Name} is an existing server, on which named databases could belong to others.");
         }
 
+        if (_server.Spec.ApplicationUser is { } applicationUser)
+        {
+            throw new NotSupportedException($"A named database has a user of its own, so it would not enforce the privileges of "
+                + $"the ApplicationUser '{applicationUser}'. Use CreateDatabaseAsync, or a spec without an ApplicationUser.");
+        }
+
         // On a shared server nothing would delete it: the cleanup knows only databases of tests that have the server to themselves.
         _server.Topology.ThrowIfShared("An instance with a name");
         var instance = new PostgresInstance(name, RandomNumberGenerator.GetHexString(24, lowercase: true), _server) { Test = _server.Topology.Events.CurrentTest };

@@ -31,6 +31,7 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
 
     private readonly ConcurrentDictionary<TestDatabase, bool> _databasesOfParallelTests = [];
     private TestDatabase? _exclusiveDatabase;
+    private bool _hasHandedOutDatabase;
 
     internal PostgresServer(Topology topology, PostgresSpec spec)
     {
@@ -83,6 +84,9 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
 
     /// <summary>The connection string of the main database, which applications use. It is reset after each test.</summary>
     public string ConnectionString => Queue.MainDatabase.ConnectionString;
+
+    /// <summary>The connection string of the main database for its <see cref="PostgresDatabase.Owner"/>.</summary>
+    public string OwnerConnectionString => Queue.MainDatabase.Owner.ConnectionString;
 
     internal PostgresSpec Spec { get; }
 
@@ -282,6 +286,11 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
         var database = await Queue.TakeAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            if (Spec.Migrations.Count > 0 && !Interlocked.Exchange(ref _hasHandedOutDatabase, true))
+            {
+                await UncopiedObjects.WarnAsync(SuperuserClient, cancellationToken).ConfigureAwait(false);
+            }
+
             await WaitForFollowersAsync(cancellationToken).ConfigureAwait(false);
             return database;
         }

@@ -60,17 +60,33 @@ public sealed record PostgresSpec : ITopologySpec
     /// </remarks>
     public string? User { get; init => field = _assigned.Add(value); }
 
-    /// <summary>The password of that user. Default: a random one.</summary>
+    /// <summary>
+    /// The role as which tests and applications connect, with only the privileges that the migrations grant it. <see cref="User"/> then
+    /// runs the migrations and stays a superuser; see <see cref="PostgresDatabase.Owner"/>. Default: none, so they connect as that user.
+    /// </summary>
+    /// <remarks>
+    /// The library lets the role log in with <see cref="Password"/>. If no migration creates the role, the library creates it and runs the
+    /// migrations again from the start. It is not available on an <see cref="ExistingServer"/>.
+    /// </remarks>
+    public string? ApplicationUser { get; init => field = _assigned.Add(value); }
+
+    /// <summary>
+    /// Whether <see cref="User"/> has the privileges and policies of all roles that the migrations create. It can always switch to them
+    /// with <c>SET ROLE</c>. Default: true; false at level 2.
+    /// </summary>
+    public bool InheritRoles { get; init => field = _assigned.Add(value); } = true;
+
+    /// <summary>The password of <see cref="User"/> and of <see cref="ApplicationUser"/>. Default: a random one.</summary>
     public string? Password { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Whether the user is a superuser in tests, as Respawn and <c>CREATE ROLE</c> require. The user is always a superuser in migrations,
-    /// and if its name is <c>postgres</c>. Default: false.
+    /// and if its name is <c>postgres</c>. It never applies to the <see cref="ApplicationUser"/>. Default: false.
     /// </summary>
     public bool Superuser { get; init => field = _assigned.Add(value); }
 
     /// <summary>
-    /// Whether the user takes over the objects that a plain <c>pg_dump</c> among the migrations gives to a superuser, unless the
+    /// Whether the user takes over the objects that a plain <c>pg_dump</c> among the migrations gives to another role, unless the
     /// migrations restrict access to them. Default: false, because tests may rely on being denied; true at level 2.
     /// </summary>
     public bool OwnDumpedObjects { get; init => field = _assigned.Add(value); }
@@ -265,9 +281,9 @@ public sealed record PostgresSpec : ITopologySpec
     /// <summary>The <see cref="Version"/> that was asked for, once the fallback image has been chosen.</summary>
     internal int? ImageVersion { get; init; }
 
-    internal bool IsSuperuser => Superuser || User == "postgres";
+    internal bool IsSuperuser => Superuser || User == "postgres" || ApplicationUser is not null;
 
-    internal PostgresNames Names => PostgresNames.Create(Database, User);
+    internal PostgresNames Names => PostgresNames.Create(Database, User) with { ApplicationUser = ApplicationUser };
 
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
@@ -307,7 +323,8 @@ public sealed record PostgresSpec : ITopologySpec
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services
         .AddArmadilloSection<PostgresSpec>("Postgres")
-        .AddArmadilloDefault(level: 2, "Postgres:OwnDumpedObjects", "true");
+        .AddArmadilloDefault(level: 2, "Postgres:OwnDumpedObjects", "true")
+        .AddArmadilloDefault(level: 2, "Postgres:InheritRoles", "false");
 
     internal NpgsqlDataSource CreateDataSource(string connectionString)
     {
@@ -348,9 +365,15 @@ public sealed record PostgresSpec : ITopologySpec
             yield return "Password must have at least one character, and no control characters.";
         }
 
-        foreach (var problem in PostgresNames.FindProblems(Database, User))
+        foreach (var problem in PostgresNames.FindProblems(Database, User, ApplicationUser))
         {
             yield return problem;
+        }
+
+        if (ApplicationUser is not null && ExistingServer is not null)
+        {
+            yield return "ApplicationUser is not available on an existing server, because all clients of a server share its roles, and the "
+                + $"library would have to change the password of '{ApplicationUser}'. Use an installed server or an Image.";
         }
 
         foreach (var name in Extensions.Where(name => name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-')))

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Existing;
+using Armadillo.Testing.Postgres.Roles;
 using Armadillo.Testing.Postgres.Wire;
 
 namespace Armadillo.Testing.Postgres.Specs;
@@ -13,7 +14,8 @@ internal static partial class PostgresTopologyBuilder
         var endpoint = new UriBuilder("postgresql", administrator.Host, administrator.Port).Uri;
         var request = new LeaseRequest(
             spec.Database, spec.User, spec.Password, spec.IsSuperuser, spec.Version, spec.Locale, spec.Settings);
-        var plan = new MigrationPlan(spec.Extensions, spec.Migrations, FindDumps(spec), spec.CreateDataSource, spec.FindInstallation);
+        var plan = new MigrationPlan(
+            spec.Extensions, spec.Migrations, FindDumps(spec), spec.CreateDataSource, spec.FindInstallation, spec.InheritRoles);
         return new TopologySpec
         {
             Name = spec.Name,
@@ -32,10 +34,11 @@ internal static partial class PostgresTopologyBuilder
             StartTimeout = spec.StartTimeout,
         };
 
-        Task SeedAsync(Instance server, CancellationToken token)
+        async Task SeedAsync(Instance server, CancellationToken token)
         {
             Migration.CreateReport(spec.Migrations).Publish(server);
-            return ((PostgresLease)server.Plan.Lease!).MigrateAsync(plan, server, token);
+            await ((PostgresLease)server.Plan.Lease!).MigrateAsync(plan, server, token).ConfigureAwait(false);
+            await PolicyWarnings.WarnAsync(server, token).ConfigureAwait(false);
         }
     }
 }

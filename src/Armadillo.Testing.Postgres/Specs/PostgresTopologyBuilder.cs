@@ -6,6 +6,7 @@ using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Pooling;
 using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Postgres.Roles;
 using Armadillo.Testing.Postgres.Wire;
 
 namespace Armadillo.Testing.Postgres.Specs;
@@ -86,6 +87,11 @@ internal static partial class PostgresTopologyBuilder
             migrationInputs = [$"user {spec.Names.User}", .. migrationInputs];
         }
 
+        if (migrationInputs is not null && (spec.ApplicationUser is not null || !spec.InheritRoles))
+        {
+            migrationInputs = [$"inherits no roles, application user {spec.ApplicationUser}", .. migrationInputs];
+        }
+
         var dumps = FindDumps(spec);
         if (migrationInputs is not null && dumps.Count > 0)
         {
@@ -116,10 +122,33 @@ internal static partial class PostgresTopologyBuilder
             }
 
             Migration.CreateReport(spec.Migrations).Publish(instance);
-            var plan = new MigrationPlan(spec.Extensions, spec.Migrations, dumps, spec.CreateDataSource, () => installation);
+            var plan = new MigrationPlan(
+                spec.Extensions, spec.Migrations, dumps, spec.CreateDataSource, () => installation, spec.InheritRoles);
             await TemplateDatabase.CreateAsync(plan, data, instance, token).ConfigureAwait(false);
             await ApplyChoicesAsync(spec, PostgresAccess.FromInstance(instance), token).ConfigureAwait(false);
+            await FinishMainDatabaseAsync(spec, instance, token).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Gives the main database what a copy of the template lacks, and warns of what will have no effect there.</summary>
+    private static async Task FinishMainDatabaseAsync(PostgresSpec spec, Instance server, CancellationToken cancellationToken)
+    {
+        if (spec.Settings.GetValueOrDefault("cron.database_name") == spec.Names.Template)
+        {
+            server.WarnOnce(NamedDatabases.CronRemedy);
+        }
+
+        if (spec.Migrations.Count == 0)
+        {
+            return;
+        }
+
+        if (LogicalSlots.MayExist(server, spec.Settings))
+        {
+            await LogicalSlots.MoveToMainDatabaseAsync(PostgresAccess.FromInstance(server), cancellationToken).ConfigureAwait(false);
+        }
+
+        await PolicyWarnings.WarnAsync(server, cancellationToken).ConfigureAwait(false);
     }
 
     private static List<Migration> FindDumps(PostgresSpec spec) =>
@@ -168,6 +197,9 @@ internal static partial class PostgresTopologyBuilder
         string?[] statements =
         [
             string.Join(' ', attributes).Trim() is { Length: > 0 } text ? $"ALTER ROLE {PostgresAccess.Quote(names.User)} {text}" : null,
+            names.ApplicationUser is { } role
+                ? $"ALTER ROLE {PostgresAccess.Quote(role)} LOGIN VALID UNTIL 'infinity' {SqlText.PasswordClause(access.TestPassword)}"
+                : null,
             names.MainDatabase == names.GetCopy(1)
                 ? null
                 : $"ALTER DATABASE {names.GetCopy(1)} RENAME TO {PostgresAccess.Quote(names.MainDatabase)}",
@@ -183,7 +215,7 @@ internal static partial class PostgresTopologyBuilder
     }
 
     private static PostgresAccess GetAccess(PostgresSpec spec, InstanceAllocation server) =>
-        PostgresAccess.FromFiles(server.Port, server.Directories, spec.Database, spec.User, spec.Password);
+        PostgresAccess.FromFiles(server.Port, server.Directories, spec.Names, spec.Password);
 
     private static bool AllowsReplication(PostgresSpec spec) => spec.Settings.GetValueOrDefault("wal_level", "minimal") != "minimal";
 

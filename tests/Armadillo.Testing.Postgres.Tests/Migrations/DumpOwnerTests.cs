@@ -64,6 +64,21 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
         async Task AddTeaAsync() => Assert.Equal(3L, await QueryAsync(tests.Fixture.ConnectionString, AddTea));
     }
 
+    [Fact]
+    public async Task The_dump_of_an_ordinary_owner_is_usable_without_inheritance()
+    {
+        var dump = await SaveAsync((await DumpAsync(Everything)).Replace(" postgres", " shopkeeper", StringComparison.Ordinal));
+        await using var server = await StartAsync(new PostgresSpec
+        {
+            Migrations = [Migration.FromSql("CREATE ROLE shopkeeper"), dump],
+            OwnDumpedObjects = true,
+            InheritRoles = false,
+        });
+
+        Assert.Equal(3L, await QueryAsync(server.ConnectionString, AddTea));
+        await QueryAsync(server.ConnectionString, UseEverything);
+    }
+
     [Theory]
     [InlineData("--use-set-session-authorization")]
     [InlineData("--clean --if-exists --quote-all-identifiers --inserts")]

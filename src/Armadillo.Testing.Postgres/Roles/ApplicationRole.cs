@@ -1,0 +1,90 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Databases;
+
+namespace Armadillo.Testing.Postgres.Roles;
+
+/// <summary>Provides the role of <c>ApplicationUser</c> on a server that the library has started.</summary>
+/// <remarks>
+/// Only a run shows whether the migrations create the role. Creating it in advance would fail their CREATE ROLE, or make them skip it with
+/// its attributes. Creating it afterwards would fail their GRANT, or make them skip it. So they run without the role first.
+/// </remarks>
+internal sealed class ApplicationRole(PostgresAccess access, string name)
+{
+    /// <summary>Runs the migrations, and repeats them with the role if they have not created it.</summary>
+    /// <param name="migrateAsync">Creates the owner and the template, and runs the migrations.</param>
+    /// <param name="server">The server.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task MigrateAsync(Func<Task> migrateAsync, Instance server, CancellationToken cancellationToken)
+    {
+        MigrationException? firstFailure = null;
+        try
+        {
+            await migrateAsync().ConfigureAwait(false);
+        }
+        catch (MigrationException e)
+        {
+            firstFailure = e;
+            if (await ExistsAsync(cancellationToken).ConfigureAwait(false))
+            {
+                throw;
+            }
+        }
+
+        if (await ExistsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        server.AddNote(new Note($"no migration has created the role {name}, so they run again with it"));
+        await UndoMigrationsAsync(cancellationToken).ConfigureAwait(false);
+        await access.AdministerAsync(cancellationToken, $"CREATE ROLE {PostgresAccess.Quote(name)} LOGIN").ConfigureAwait(false);
+        try
+        {
+            await migrateAsync().ConfigureAwait(false);
+        }
+        catch (MigrationException e) when (firstFailure is not null && RoleHints.SaysThatRoleExists(e.Message, name))
+        {
+            // They do create the role, and the first failure has prevented that or rolled it back.
+            throw firstFailure;
+        }
+    }
+
+    private async Task<bool> ExistsAsync(CancellationToken cancellationToken) =>
+        await QueryAsync($"SELECT rolname::text FROM pg_roles WHERE rolname = {SqlText.Literal(name)}", cancellationToken)
+            .ConfigureAwait(false) is not [];
+
+    /// <summary>Removes the owner and all that is newer. The server has had no other clients yet.</summary>
+    private async Task UndoMigrationsAsync(CancellationToken cancellationToken)
+    {
+        var isNew = $"oid >= (SELECT oid FROM pg_roles WHERE rolname = {SqlText.Literal(access.Names.User)})";
+        foreach (var database in await QueryAsync($"SELECT quote_ident(datname) FROM pg_database WHERE {isNew}", cancellationToken)
+            .ConfigureAwait(false))
+        {
+            await access.AdministerAsync(
+                cancellationToken, $"ALTER DATABASE {database} IS_TEMPLATE false", $"DROP DATABASE {database} WITH (FORCE)")
+                .ConfigureAwait(false);
+        }
+
+        var roles = string.Join(
+            ", ", await QueryAsync($"SELECT quote_ident(rolname) FROM pg_roles WHERE {isNew}", cancellationToken).ConfigureAwait(false));
+        foreach (var database in await QueryAsync("SELECT datname::text FROM pg_database WHERE datallowconn", cancellationToken)
+            .ConfigureAwait(false))
+        {
+            await access.ExecuteAsync(database, cancellationToken, $"DROP OWNED BY {roles} CASCADE").ConfigureAwait(false);
+        }
+
+        var others = await QueryAsync(
+            $"""
+            SELECT format('DROP TABLESPACE %I', spcname) FROM pg_tablespace WHERE {isNew}
+            UNION ALL SELECT format('SELECT pg_drop_replication_slot(%L)', slot_name) FROM pg_replication_slots
+            """,
+            cancellationToken).ConfigureAwait(false);
+        await access.AdministerAsync(cancellationToken, [.. others, $"DROP ROLE {roles}"]).ConfigureAwait(false);
+
+        // Code migrations would get the terminated connections from their pools.
+        NpgsqlVersions.ClearPoolsOf([access.Port]);
+    }
+
+    private Task<List<string>> QueryAsync(string query, CancellationToken cancellationToken) =>
+        access.QueryAsync(access.Names.MaintenanceDatabase, query, cancellationToken);
+}

@@ -1,0 +1,85 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Tests.Baselines;
+using Npgsql.Replication;
+
+namespace Armadillo.Testing.Postgres.Tests.Baselines;
+
+[Slow]
+public sealed class LogicalReplicationTests : ServerTestBase
+{
+    private const string Table = "\"my $$ shop\".\"out%box\"";
+
+    private const string Schema = $"""
+        CREATE SCHEMA "my $$ shop";
+        CREATE TABLE {Table} (id int PRIMARY KEY, r text, o json, source regclass DEFAULT 'pg_class', at timestamptz DEFAULT now());
+        INSERT INTO {Table} SELECT id, repeat('x', id * id % 997) FROM generate_series(60, 1, -1) id;
+        CREATE PUBLICATION events FOR ALL TABLES;
+        SELECT pg_create_logical_replication_slot('relay', 'test_decoding');
+        """;
+
+    private static readonly PostgresSpec _spec = new() { Settings = new Dictionary<string, string> { ["wal_level"] = "logical" } };
+
+    public LogicalReplicationTests() => ResourceOwner.ForSetUp().Enter();
+
+    [Fact]
+    public Task A_consumer_sees_only_touched_rows_and_the_table_keeps_its_order() => AssertOnlyTouchedRowsAsync(_spec);
+
+    [Fact]
+    [Needs("newest-postgres")]
+    public Task The_same_holds_on_the_newest_server() =>
+        AssertOnlyTouchedRowsAsync(_spec with { Executable = Prerequisites.NewestPostgresServer });
+
+    [Fact]
+    public async Task A_test_database_loses_its_slot_even_while_a_consumer_holds_it()
+    {
+        await using var server = await StartAsync(_spec with { Migrations = [Migration.FromSql(Schema)] });
+        var database = await server.CreateDatabaseAsync();
+        await using var consumer = new LogicalReplicationConnection(database.ConnectionString);
+        await consumer.Open();
+        var slot = await consumer.CreateTestDecodingReplicationSlot("left");
+        await database.ExecuteAsync($"DELETE FROM {Table} WHERE id = 1");
+        var hasMessage = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var reading = Record.ExceptionAsync(async () =>
+        {
+            await foreach (var _ in consumer.StartReplication(slot, CancellationToken.None))
+            {
+                hasMessage.TrySetResult();
+            }
+        });
+        await Task.WhenAny(hasMessage.Task, reading);
+
+        await database.DisposeAsync();
+
+        var slots = "SELECT string_agg(slot_name, ' ') FROM pg_replication_slots";
+        Assert.Equal("relay", await server.Queue.MainDatabase.ExecuteScalarAsync<string>(slots));
+        Assert.NotNull(await reading);
+        Assert.Matches("replication slot relay.*fixture", SpecFixture.ReadWarnings(server.Topology));
+    }
+
+    private static async Task AssertOnlyTouchedRowsAsync(PostgresSpec spec)
+    {
+        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(spec, Schema));
+        (string Sql, string Changes)[] rounds =
+        [
+            ($"INSERT INTO {Table} VALUES (99)", "INSERT 99, DELETE 99"),
+            ($"UPDATE {Table} SET r = '' WHERE id = 30", "UPDATE 30, DELETE 30, INSERT 30"),
+            ($"UPDATE {Table} SET r = r WHERE id = 59", "UPDATE 59"),
+            ($"DELETE FROM {Table} WHERE id = 60", "DELETE 60, INSERT 60"),
+        ];
+        const string Order = $"SELECT string_agg(id::text, ' ') FROM {Table}";
+        var order = "";
+        await tests.RunAsync(async () => order = await tests.Fixture.QueryAsync(Order));
+        foreach (var (sql, changes) in rounds)
+        {
+            Assert.DoesNotContain("restored", await tests.RunAsync(() => tests.Fixture.QueryAsync(sql)), StringComparison.Ordinal);
+            await tests.RunAsync(async () =>
+            {
+                Assert.Equal(changes, await tests.Fixture.QueryAsync("""
+                    SELECT string_agg(array_to_string(regexp_match(data, ': (\w+): id.integer.:(\d+)'), ' '), ', ')
+                    FROM pg_logical_slot_get_changes('relay', NULL, NULL)
+                    """));
+                Assert.Equal(order, await tests.Fixture.QueryAsync(Order));
+            });
+        }
+    }
+}

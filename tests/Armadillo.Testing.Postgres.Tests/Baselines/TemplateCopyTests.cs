@@ -1,0 +1,63 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Tests.Baselines;
+
+namespace Armadillo.Testing.Postgres.Tests.Baselines;
+
+[Slow]
+public sealed class TemplateCopyTests : ServerTestBase
+{
+    public TemplateCopyTests() => ResourceOwner.ForSetUp().Enter();
+
+    [Fact]
+    public async Task A_copy_has_the_unlogged_rows_after_a_slow_reset_a_kill_and_a_restart()
+    {
+        const string Schema = "CREATE UNLOGGED TABLE cache (id serial PRIMARY KEY); INSERT INTO cache VALUES (DEFAULT), (DEFAULT)";
+        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(new PostgresSpec(), Schema));
+        Func<Task>[] disturbances =
+        [
+            () => tests.Fixture.QueryAsync("DROP TABLE cache"),
+            () => tests.Fixture.Server.Instance.KillAsync(),
+            () => tests.Fixture.Server.Instance.RestartAsync(),
+        ];
+        foreach (var disturb in disturbances)
+        {
+            await tests.RunAsync(disturb);
+            await tests.RunAsync(async () =>
+            {
+                var database = await tests.Fixture.CreateDatabaseAsync();
+                Assert.Equal(6, await database.ExecuteScalarAsync<long>("INSERT INTO cache DEFAULT VALUES; SELECT sum(id) FROM cache"));
+                Assert.Empty(SpecFixture.ReadWarnings(tests.Fixture.Topology));
+            });
+        }
+    }
+
+    [Fact]
+    public async Task The_first_copy_names_the_databases_that_it_shares()
+    {
+        await using var server = await StartAsync(Migration.FromSql(
+            "CREATE TABLE orders (); CREATE DATABASE warehouse;\n\\connect postgres\nCREATE TABLE jobs ();"));
+        Assert.Empty(SpecFixture.ReadWarnings(server.Topology));
+
+        await using var first = await server.CreateDatabaseAsync();
+        await using var second = await server.CreateDatabaseAsync();
+
+        Assert.Matches(@"^.*share the database postgres, the database warehouse\..*fixture.*$", SpecFixture.ReadWarnings(server.Topology));
+    }
+
+    [Fact]
+    public async Task A_new_database_gets_other_advice_than_a_new_table()
+    {
+        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(new PostgresSpec(), "SELECT"));
+        foreach (var (sql, advice) in new[] { ("CREATE DATABASE tenant", "databases or roles"), ("CREATE TABLE t ()", "KeepNewObjects") })
+        {
+            ServerBaseline? baseline = null;
+            await tests.RunAsync(() =>
+            {
+                baseline = tests.Fixture.Server.FirstBaseline;
+                return tests.Fixture.QueryAsync(sql);
+            });
+
+            Assert.Contains(advice, baseline!.AdviceOnLostObjects, StringComparison.Ordinal);
+        }
+    }
+}

@@ -27,6 +27,8 @@
       href: servers/agency.md
     - name: PostgreSQL
       href: servers/postgres.md
+    - name: PostgreSQL roles
+      href: servers/postgres-roles.md
     - name: MariaDB and MySQL
       href: servers/mariadb.md
     - name: MongoDB

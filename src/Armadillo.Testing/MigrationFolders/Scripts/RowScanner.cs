@@ -86,7 +86,7 @@ internal sealed partial class RowScanner
 
         var isCopy = _tokens.Is("COPY");
         var (followsFrom, readsInput) = (false, false);
-        for (; token is not (ScriptToken.End or ScriptToken.Command) && !_tokens.Is(";"); token = _tokens.Read())
+        for (; token is not (ScriptToken.End or ScriptToken.Command) && !_tokens.Is(';'); token = _tokens.Read())
         {
             if (token == ScriptToken.Code)
             {
@@ -136,7 +136,7 @@ internal sealed partial class RowScanner
         {
             var position = Position;
             var token = ReadInto(ref part, ref depth);
-            if (token is ScriptToken.End or ScriptToken.Command || _tokens.Is(";"))
+            if (token is ScriptToken.End or ScriptToken.Command || _tokens.Is(';'))
             {
                 ThrowIfTooLong(start);
                 if (!part.IsNew && token == ScriptToken.Code && _shapes.Contains(part.Shape))
@@ -153,7 +153,7 @@ internal sealed partial class RowScanner
                 return;
             }
 
-            if (depth == 0 && _tokens.Is(")"))
+            if (depth == 0 && _tokens.Is(')'))
             {
                 part.IsNew |= ReadFurtherRows(part.Shape);
             }
@@ -178,7 +178,7 @@ internal sealed partial class RowScanner
 
                 ReadInto(ref row, ref depth);
             }
-            while (depth > 0 || !_tokens.Is(")"));
+            while (depth > 0 || !_tokens.Is(')'));
 
             if (_shapes.Add(row.Shape) || row.IsNew)
             {

@@ -105,10 +105,9 @@ public sealed class ScriptFile
 
     private static ScriptFile Abridge(Func<Stream> open, SqlDialect dialect, Regex? placeholder)
     {
-        using var scanned = open();
-        var isVerbatim = scanned is FileStream { Position: 0 };
-        var omissions = new RowScanner(scanned, dialect, placeholder).Scan();
+        var omissions = KnownScans.GetOrScan(open, dialect, placeholder);
         using var source = open();
+        var isVerbatim = source is FileStream { Position: 0 };
         using var text = new MemoryStream();
         var offset = 0L;
         foreach (var omission in omissions)

@@ -29,7 +29,9 @@ internal sealed class ScriptTokens(ScriptCursor cursor, SqlDialect dialect, Rege
     /// <summary>Whether the last token has content that a rule must see, such as a placeholder.</summary>
     public bool IsSignificant { get; private set; }
 
-    public bool Is(string word) => Ascii.EqualsIgnoreCase(Text, word);
+    public bool Is(string word) => _textLength == word.Length && Ascii.EqualsIgnoreCase(Text, word);
+
+    public bool Is(char symbol) => _textLength == 1 && _text[0] == symbol;
 
     public ScriptToken Read()
     {
@@ -38,6 +40,14 @@ internal sealed class ScriptTokens(ScriptCursor cursor, SqlDialect dialect, Rege
         if (rest.IsEmpty)
         {
             return ScriptToken.End;
+        }
+
+        // These are most of the tokens of a dump.
+        if ((char)rest[0] is ',' or '(' or ')' or '.' or ' ')
+        {
+            (_text[0], _textLength) = (rest[0], 1);
+            cursor.Skip(1);
+            return Is(' ') ? ScriptToken.Space : ScriptToken.Code;
         }
 
         var start = cursor.Position.Offset;
@@ -69,7 +79,7 @@ internal sealed class ScriptTokens(ScriptCursor cursor, SqlDialect dialect, Rege
     {
         foreach (var word in words)
         {
-            if (Ascii.EqualsIgnoreCase(text, word))
+            if (text.Length == word.Length && Ascii.EqualsIgnoreCase(text, word))
             {
                 return true;
             }

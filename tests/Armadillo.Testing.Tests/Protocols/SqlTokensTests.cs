@@ -14,5 +14,6 @@ public sealed class SqlTokensTests
     [InlineData(true, "a /* b /* c */ d # e", "a d")]
     [InlineData(true, "/*!40101 a */ /*M!100100 b */", "a * / b * /")]
     public void Comments_end_where_the_server_of_the_dialect_ends_them(bool isMySql, string sql, string expected) =>
-        Assert.Equal(expected, string.Join(' ', Assert.Single(SqlTokens.Split(sql, isMySql ? SqlDialect.Backticks : SqlDialect.DollarQuotes))));
+        Assert.Equal(
+            expected, string.Join(' ', Assert.Single(SqlTokens.Split(sql, isMySql ? SqlDialect.Backticks : SqlDialect.DollarQuotes))));
 }

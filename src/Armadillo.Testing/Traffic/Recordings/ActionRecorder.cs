@@ -38,7 +38,7 @@ internal sealed class ActionRecorder : IDisposable
             Holds = options.DetectPipelining ? new PipelineHolds(links) : null,
             CountsPipelined = settings.IsDetailed,
         };
-        _lateRequests = new LateRequests(links, _observer, settings);
+        _lateRequests = new LateRequests(links, scope, _observer, settings);
         _pools = new PooledConnections(scope);
         _senders.Listen(scope.Targets);
     }

@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Recordings;
 /// Waits for the requests that clients send after their callers have gone on. Only the owner of a client could put a marker into its queue,
 /// so this looks at each place where such a request can be: behind a response, with a thread, or in a socket.
 /// </summary>
-internal sealed class LateRequests(TopologyLinks links, RecordingObserver observer, RecordingSettings settings)
+internal sealed class LateRequests(TopologyLinks links, RecordingScope scope, RecordingObserver observer, RecordingSettings settings)
 {
     /// <summary>More requests in one round are the backlog of a client, and not the work of a poller.</summary>
     private const int BacklogCount = 100;
@@ -21,7 +21,8 @@ internal sealed class LateRequests(TopologyLinks links, RecordingObserver observ
     /// <returns>False when requests or responses were still coming at the end.</returns>
     public async Task<bool> WaitAsync()
     {
-        if (!links.Invoke(() => links.Taps.Exists(MaySendLate)))
+        // A client that pipelines may connect, or select its database, only for its first command.
+        if (!scope.Targets.Any(Pipelines) && !links.Invoke(() => links.Taps.Exists(SendsInBackground)))
         {
             return true;
         }
@@ -48,13 +49,11 @@ internal sealed class LateRequests(TopologyLinks links, RecordingObserver observ
         return false;
     }
 
-    /// <summary>A client that pipelines may select its database only with its first command.</summary>
-    private bool MaySendLate(ConnectionTap connection) =>
-        Pipelines(connection) || (connection.Target.Protocol is { ClientsSendInBackground: true } && observer.Covers(connection));
+    private bool SendsInBackground(ConnectionTap connection) =>
+        connection.Target.Protocol is { ClientsSendInBackground: true } && observer.Covers(connection);
 
-    private bool Pipelines(ConnectionTap connection) =>
-        settings.IsDetailed && connection.Target.Protocol is { ClientsPipeline: true } && observer.Watches(connection.Target);
+    private bool Pipelines(LinkTarget target) => settings.IsDetailed && target.Protocol is { ClientsPipeline: true };
 
     private bool AwaitsResponse(ConnectionTap connection) =>
-        Pipelines(connection) && observer.Covers(connection) && connection.Pending is { IsInServer: true, Request.MayWait: false };
+        Pipelines(connection.Target) && observer.Covers(connection) && connection.Pending is { IsInServer: true, Request.MayWait: false };
 }

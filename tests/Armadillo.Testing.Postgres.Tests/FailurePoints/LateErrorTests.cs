@@ -31,6 +31,16 @@ public sealed class LateErrorTests(TestDatabase database) : IClassFixture<Observ
         Assert.Contains("22012", await CompareAsync(() => RunPsqlAsync(database, [sql])), StringComparison.Ordinal);
 
     [Fact]
+    public async Task A_named_error_can_come_after_a_row()
+    {
+        await database.ExecuteAsync("INSERT INTO orders VALUES (1), (2)");
+
+        await database.FailurePoints.SetAsync(Requests.Reading("orders"), PostgresErrors.StatementTimeout.AfterRows(1));
+
+        Assert.StartsWith("1 ERROR 57014", await ReadAsync("SELECT id FROM orders", isPooled: false), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_shorter_result_fails_at_its_end_and_a_statement_without_rows_passes()
     {
         await database.FailurePoints.SetAsync(Requests.Any, _division.AfterRows(5).Once());

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Programs;
 
 namespace Armadillo.Testing.Postgres.Data;
@@ -20,7 +21,7 @@ internal sealed class DataDirectory(
     string locale,
     string superuser,
     string? cacheDirectory,
-    IReadOnlyList<string>? migrationInputs)
+    IReadOnlyList<KeyPart>? migrationInputs)
 {
     /// <summary>Must be incremented when this library changes how it prepares the data.</summary>
     private const string FormatVersion = "6";
@@ -47,7 +48,7 @@ internal sealed class DataDirectory(
             string[] commonInputs = [FormatVersion, serverFingerprint, locale, user?.Name ?? Environment.UserName];
             commonInputs = superuser == PostgresNames.Default.Superuser ? commonInputs : [.. commonInputs, superuser];
             _unmigratedKey = Migration.Hash(commonInputs);
-            _migratedKey = migrationInputs is null ? null : Migration.Hash([.. commonInputs, "migrated", .. migrationInputs]);
+            _migratedKey = migrationInputs is null ? null : KeyPart.Hash([.. commonInputs, "migrated", .. migrationInputs]);
         }
 
         var password = await TryRestoreAsync(_migratedKey).ConfigureAwait(false);

@@ -24,8 +24,8 @@ internal static partial class CacheRules
     /// Returns a further part of the key for scripts that earlier releases may have read differently: they rolled back open transactions
     /// in silence, and knew other down markers. The results of all other scripts stay valid.
     /// </summary>
-    public static IEnumerable<string> DescribeReading(List<string> scripts) =>
-        scripts.Exists(ChangedReading().IsMatch) ? ["reading 2"] : [];
+    public static IEnumerable<string> DescribeReading(IEnumerable<string> scripts) =>
+        scripts.Any(ChangedReading().IsMatch) ? ["reading 2"] : [];
 
     [GeneratedRegex(@"\b(?:begin|start|autocommit|downs?|undo|drop below)\b", RegexOptions.IgnoreCase)]
     private static partial Regex ChangedReading();

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Globalization;
-using System.Security.Cryptography;
 using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MigrationFolders;
@@ -120,7 +119,7 @@ public sealed partial class Migration : IEquatable<Migration>
 
     /// <summary>Returns everything on which the result of the migrations depends. Each file counts once, however many migrations use it.</summary>
     /// <returns><see langword="null"/> when it also depends on what cannot be followed.</returns>
-    internal static IReadOnlyList<string>? FindInputs(IReadOnlyList<Migration> migrations)
+    internal static IReadOnlyList<KeyPart>? FindInputs(IReadOnlyList<Migration> migrations)
     {
         var paths = migrations.Select(migration => migration._path).OfType<string>().ToList();
         var scriptPaths = new Lazy<IReadOnlyList<string>>(() => SqlFiles.FindWithDependencies(paths, includesData: false));
@@ -130,8 +129,7 @@ public sealed partial class Migration : IEquatable<Migration>
             .Select(migration => migration.Content).ToList();
         var scripts = migrations.Where(migration => migration.FolderMigration is not null)
             .Select(migration => migration.ReadScript()).ToList();
-        var originals = files.Select(file => file.Text).Concat(statements).ToList();
-        var texts = originals.Concat(scripts.Select(script => script.Text)).ToList();
+        var texts = files.Select(file => file.Text).Concat(statements).Concat(scripts.Select(script => script.Text)).ToList();
         var steps = migrations.Select(migration => migration.FindStepKey()).ToList();
         if (steps.Contains(null) || texts.Exists(CacheRules.IsUnpredictable) || scripts.Exists(script => script.HasHiddenIncludes))
         {
@@ -142,7 +140,8 @@ public sealed partial class Migration : IEquatable<Migration>
         [
             .. steps.OfType<string>(), .. files.Select(file => file.Key), .. statements,
             texts.Exists(CacheRules.HasTimeAsDefault) ? CacheRules.Today : "", .. DescribeRepetitions(paths),
-            .. scripts.Select(script => script.Key), .. CacheRules.DescribeReading(originals),
+            .. scripts.Select(script => script.Key),
+            .. CacheRules.DescribeReading(files.SelectMany(file => file.ReadPieces()).Concat(statements)),
         ];
     }
 
@@ -237,6 +236,5 @@ public sealed partial class Migration : IEquatable<Migration>
     }
 
     /// <summary>Returns a short hash of the parts, to identify what was made from them.</summary>
-    internal static string Hash(IEnumerable<string> parts) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))))[..32];
+    internal static string Hash(IEnumerable<string> parts) => KeyPart.Hash([.. parts]);
 }

@@ -67,8 +67,8 @@ internal sealed partial class PsqlScript
     /// <summary>Whether it reads files that the stored file does not name, because that is compressed or has placeholders.</summary>
     public bool HasHiddenIncludes => !IsOriginal && FindIncludes(Text).Except(FindIncludes(_original), StringComparer.Ordinal).Any();
 
-    /// <summary>What stands for it in a cache key, together with the key of its file.</summary>
-    public string Key => Migration.Hash([Text, .. GetArguments("")]);
+    /// <summary>What stands for it in a cache key.</summary>
+    public string Key => KeyPart.Hash([new KeyPart("", WriteAsUtf8), .. GetArguments("")]);
 
     public PsqlScript WithoutTransaction() => new(_file, _original, [new ScriptPart(Text, ScriptTransaction.None)]);
 
@@ -87,6 +87,12 @@ internal sealed partial class PsqlScript
     }
 
     private static IEnumerable<string> FindIncludes(string text) => Include().Matches(text).Select(match => match.Value);
+
+    private void WriteAsUtf8(Stream target)
+    {
+        using var transcoder = Encoding.CreateTranscodingStream(target, Encoding.UTF8, Encoding.Latin1, leaveOpen: true);
+        _file.Write(Text, transcoder);
+    }
 
     [GeneratedRegex(@"\\(?<=^[ \t]*\\)(?:ir|include_relative)(?=[ \t])", RegexOptions.Multiline)]
     private static partial Regex RelativeInclude();

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Pooling;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Roles;
@@ -81,7 +82,7 @@ internal static partial class PostgresTopologyBuilder
         var user = SystemUser.Find();
         var migrationInputs = spec.CacheMigrations && Migration.FindInputs(spec.Migrations) is { } inputs
             ? [.. spec.Settings.Select(setting => $"{setting.Key}={setting.Value}").Order(StringComparer.Ordinal), .. spec.Extensions, .. inputs]
-            : (IReadOnlyList<string>?)null;
+            : (IReadOnlyList<KeyPart>?)null;
         if (migrationInputs is not null && spec.Names.User != PostgresNames.Default.User)
         {
             migrationInputs = [$"user {spec.Names.User}", .. migrationInputs];

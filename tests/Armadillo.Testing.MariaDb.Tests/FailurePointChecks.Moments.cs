@@ -13,6 +13,7 @@ public abstract partial class FailurePointChecks
     [Theory]
     [InlineData(NotedAccounts, false)]
     [InlineData(NotedAccounts, true)]
+    [InlineData($"{Order}; {NotedAccounts}; -- end", false)]
     [InlineData($"{Order}; SELECT 5; {NotedAccounts}; {Order} -- end", false)]
     public async Task An_error_after_a_row_is_like_the_real_one(string sql, bool isPrepared)
     {
@@ -46,7 +47,7 @@ public abstract partial class FailurePointChecks
 
         await database.FailurePoints.SetAsync(Requests.Writing("accounts"), Fail.SlowStatement());
 
-        var single = Assert.ThrowsAsync<MySqlException>(() => RunAsync(holder, Withdraw));
+        var single = Assert.ThrowsAsync<MySqlException>(() => RunAsync(holder, $"{Withdraw}; SELECT ROW_COUNT()"));
         Assert.Equal(real, await ReadRowsAsync(Batch, isPrepared: false));
         Assert.Equal("; 1205 HY000; 1 orders", real);
         Assert.Equal(1205, (await single).Number);

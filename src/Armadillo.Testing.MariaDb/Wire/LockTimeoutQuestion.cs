@@ -21,7 +21,9 @@ internal sealed partial class LockTimeoutQuestion(string query, MariaDbReader re
     public static LockTimeoutQuestion? TryCreate(ErrorSite site, Action<TimeSpan, ServerError> limit)
     {
         var statements = site.Request.NewStatements;
-        if (statements.Any(statement => ReadsLastResult().IsMatch(statement.Source ?? "")))
+        var readsEarlierResult = ReadsRowCount().IsMatch(statements[0].Source ?? "")
+            || statements.Any(statement => ReadsFoundRows().IsMatch(statement.Source ?? ""));
+        if (readsEarlierResult)
         {
             return null;
         }
@@ -49,8 +51,11 @@ internal sealed partial class LockTimeoutQuestion(string query, MariaDbReader re
         return part is ResultPart.End or ResultPart.Error;
     }
 
-    [GeneratedRegex(@"\b(ROW_COUNT|FOUND_ROWS)\s*\(", Options)]
-    private static partial Regex ReadsLastResult();
+    [GeneratedRegex(@"\bROW_COUNT\s*\(", Options)]
+    private static partial Regex ReadsRowCount();
+
+    [GeneratedRegex(@"\bFOUND_ROWS\s*\(", Options)]
+    private static partial Regex ReadsFoundRows();
 
     [GeneratedRegex(@"\b(?<name>(innodb_)?lock_wait_timeout)\s*=\s*(?<value>[0-9]+)", Options)]
     private static partial Regex Assignment();

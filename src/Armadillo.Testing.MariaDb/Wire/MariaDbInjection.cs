@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Protocols.Injection;
 
@@ -68,7 +69,10 @@ internal sealed class MariaDbInjection : PacketInjection
         }
 
         var index = site.Indexes[0];
-        var isLast = command != Query || (site.Request.NewStatements.Count == 1 && !reader.AllowsBatches);
+
+        // MySql.Data cannot read an error in a result that has announced another one, so nothing is appended without need.
+        var isLast = command != Query
+            || (index == site.Request.NewStatements.Count - 1 && (!reader.AllowsBatches || EndsWith(body, site.Statement.Source)));
         var substitute = isLast
             ? reader.Amend(site.Request, site.Bytes.ToArray())
             : RewriteQuery(body, reader, sql => SqlRewriting.SurroundStatement(sql, SqlDialect.Backticks, index, [], [Signal]));
@@ -81,6 +85,10 @@ internal sealed class MariaDbInjection : PacketInjection
         injection.AddRollback();
         return injection;
     }
+
+    /// <summary>Even a comment after the last semicolon has a result of its own.</summary>
+    private static bool EndsWith(ReadOnlySpan<byte> query, string? statement) =>
+        statement is not null && query.TrimEnd("; \t\r\n"u8).EndsWith(Encoding.UTF8.GetBytes(statement.TrimEnd()));
 
     protected override bool Forward(ReadOnlySpan<byte> packet, IBufferWriter<byte> toClient, IBufferWriter<byte> toServer)
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Roles;
@@ -240,7 +241,7 @@ internal sealed class DatabaseBaseline(
             var tables = locked.FindAll(relation => !IsSequence(relation));
             var plan = await _rows.PlanAsync(connection, tables, transaction.IsBusy, cancellationToken).ConfigureAwait(false);
             await RewriteAsync(connection, transaction, locked, plan, note, cancellationToken).ConfigureAwait(false);
-            await CleanIndexesAsync(connection, transaction, tables, wal, cancellationToken).ConfigureAwait(false);
+            await CleanIndexesAsync(connection, tables, wal, cancellationToken).ConfigureAwait(false);
         }
 
         foreach (var sequence in locked.Where(relation => IsSequence(relation) && transaction.IsBusy(relation)))
@@ -327,18 +328,27 @@ internal sealed class DatabaseBaseline(
         };
     }
 
-    private async Task CleanIndexesAsync(
-        NpgsqlConnection connection, ResetTransaction transaction, List<Relation> tables, WalReader wal, CancellationToken token)
+    private bool IsVacuumed(Relation table) =>
+        table.HasApproximateIndex && (server.Spec.VacuumLargeIndexes || !_rows.LargeTables.Exists(large => large.Table.Id == table.Id));
+
+    private async Task CleanIndexesAsync(NpgsqlConnection connection, List<Relation> tables, WalReader wal, CancellationToken token)
     {
-        var indexed = tables.FindAll(table => table.HasApproximateIndex);
+        foreach (var table in tables.Where(table => table.HasApproximateIndex && !IsVacuumed(table)))
+        {
+            server.Instance.WarnOnce($"deleted rows stay in the indexes of {table.PlainName}, so an approximate search may return too few "
+                + $"rows. Set Postgres:{nameof(PostgresSpec.VacuumLargeIndexes)} to true. {DefaultsLevels.Level2Advice}");
+        }
+
+        var indexed = tables.FindAll(IsVacuumed);
         if (indexed.Count == 0)
         {
             return;
         }
 
-        foreach (var table in transaction.Rewritten.Where(table => table.HasApproximateIndex))
+        var seeded = _relations.Where(table => table.HasApproximateIndex && _rows.HasRows(table));
+        foreach (var table in seeded.ExceptBy(_capturedRelations.Select(captured => captured.File), table => table.File))
         {
-            server.Instance.WarnOnce($"restoring the order of the rows in {table.PlainName} has rebuilt its indexes, so an approximate "
+            server.Instance.WarnOnce($"a test or its reset has rebuilt the indexes of {table.PlainName}, so an approximate "
                 + "search may return other rows than before. Give a test that changes these seeded rows a TestDatabase.");
         }
 
@@ -369,6 +379,9 @@ internal sealed class DatabaseBaseline(
         var restarted = sequences.Select(sequence => sequence.Id).ToHashSet();
         _relations = _relations.ConvertAll(relation =>
             restarted.Contains(relation.Id) ? relation with { File = storage[relation.Id].File } : relation);
+
+        // A rebuilt approximate index would return other rows.
+        tables.RemoveAll(IsVacuumed);
         var compacted = await _growth.CompactAsync(connection, tables, storage, cancellationToken).ConfigureAwait(false);
         compacted.AddRange(transaction.Rewritten);
         if (compacted.Count > 0)

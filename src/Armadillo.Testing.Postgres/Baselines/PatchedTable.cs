@@ -1,9 +1,10 @@
+using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
 
 /// <summary>
-/// A table that keeps the order of its rows, but of which the reset writes only those that differ. A reload would send the others to the
+/// A table of which the reset writes only the rows that differ, if it can keep their order. A reload would send the others to the
 /// consumers of logical replication, or put them into an approximate index again.
 /// </summary>
 /// <param name="table">The table.</param>
@@ -11,7 +12,10 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// <param name="path">The file for its rows.</param>
 internal sealed class PatchedTable(Relation table, string columns, string path)
 {
+    private const string SlotQuery = "SELECT FROM pg_replication_slots WHERE database = current_database()";
+
     private readonly RowFile _rows = new(path);
+    private readonly ReloadedTable _whole = new(table, path);
 
     private string Query => $"SELECT r.ctid, {columns} FROM ONLY {table.Name} r";
 
@@ -33,13 +37,21 @@ internal sealed class PatchedTable(Relation table, string columns, string path)
             found = await CompareAsync(connection, cancellationToken).ConfigureAwait(false);
         }
 
-        var ordered = found.Saved.OrderBy(row => row.Number).ToList();
-        if (ordered.SequenceEqual(found.Saved))
+        // Sorting rebuilds the indexes, so it is only for tables whose reload a consumer could see.
+        if (!found.IsInOrder && table.IsDecodable
+            && await connection.QueryAsync(SlotQuery, _ => true, cancellationToken).ConfigureAwait(false) is not [])
         {
-            return null;
+            var order = found.Saved.OrderBy(row => row.Number).Select(row => row.Position);
+            if (await transaction.TrySortAsync(table, order, cancellationToken).ConfigureAwait(false) is { } obstacle)
+            {
+                return obstacle;
+            }
+
+            // It cannot keep equal rows apart.
+            found = await CompareAsync(connection, cancellationToken).ConfigureAwait(false);
         }
 
-        return await transaction.TrySortAsync(table, ordered.Select(row => row.Position), cancellationToken).ConfigureAwait(false);
+        return found.IsInOrder ? null : await _whole.ReloadAsync(connection, transaction, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<FoundRows> CompareAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
@@ -65,5 +77,8 @@ internal sealed class PatchedTable(Relation table, string columns, string path)
 
     /// <param name="Saved">The rows of the baseline, in the order of the table.</param>
     /// <param name="Surplus">The other rows.</param>
-    private sealed record FoundRows(List<(int Number, RowPosition Position)> Saved, List<RowPosition> Surplus);
+    private sealed record FoundRows(List<(int Number, RowPosition Position)> Saved, List<RowPosition> Surplus)
+    {
+        public bool IsInOrder => Saved.Zip(Saved.Skip(1)).All(pair => pair.First.Number < pair.Second.Number);
+    }
 }

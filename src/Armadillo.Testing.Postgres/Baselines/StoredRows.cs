@@ -31,6 +31,8 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
 
     public List<LargeTable> LargeTables => [.. _largeTables.Values];
 
+    public bool HasRows(Relation table) => _tablesWithRows.ContainsKey(table.Id) || _largeTables.ContainsKey(table.Id);
+
     /// <param name="connection">Is in a transaction with one snapshot.</param>
     /// <param name="tables">The tables.</param>
     /// <param name="hasLog">Whether the write-ahead log can be read.</param>

@@ -28,8 +28,7 @@ internal sealed class TableGrowth
     public async Task<List<Relation>> CompactAsync(
         NpgsqlConnection connection, List<Relation> tables, Dictionary<uint, RelationStorage> storage, CancellationToken cancellationToken)
     {
-        // A rebuilt approximate index would return other rows. See ApproximateIndexes.
-        var grown = tables.FindAll(table => !table.HasApproximateIndex && _limits.TryGetValue(table.Id, out var limit)
+        var grown = tables.FindAll(table => _limits.TryGetValue(table.Id, out var limit)
             && (storage[table.Id].RowBytes > limit.Rows || storage[table.Id].TotalBytes > limit.Total));
         foreach (var table in grown)
         {

@@ -73,16 +73,18 @@ internal sealed class DumpOwnership(PostgresAccess access, bool inheritsRoles)
             return;
         }
 
-        // The sequence of a column and the type of an array follow their parent.
+        // The sequence of a column and the type of an array follow their parent. An ordinary owner keeps its objects, for SET ROLE.
         var query = $"""
             , dumped AS (SELECT * FROM objects WHERE {Key} = ANY (string_to_array('{string.Join(',', _dumped)}', ',')))
-            SELECT format('ALTER %s %s OWNER TO %s', kind, (pg_identify_object(catalog, id, 0)).identity, {UserId}::regrole)
+            SELECT CASE WHEN pg_has_role(owner, {UserId}, 'MEMBER')
+                THEN format('ALTER %s %s OWNER TO %s', kind, (pg_identify_object(catalog, id, 0)).identity, {UserId}::regrole)
+                ELSE format('GRANT %s TO %s', owner::regrole, {UserId}::regrole) END
             FROM dumped
             WHERE NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND objsubid = 0
                     AND (deptype = 'i' OR (deptype = 'a' AND kind = 'SEQUENCE')))
                 AND {IsUnrestricted}
             """;
-        var statements = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        var statements = (await QueryAsync(query, cancellationToken).ConfigureAwait(false)).Distinct();
 
         // The event triggers of the dump must not fire.
         await access.ExecuteAsync(access.Names.Template, cancellationToken, ["SET session_replication_role = replica", .. statements])

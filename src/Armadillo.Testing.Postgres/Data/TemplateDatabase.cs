@@ -21,8 +21,9 @@ internal static class TemplateDatabase
         // The cached data has neither the name of the main database nor the password that the spec asks for.
         var access = PostgresAccess.FromInstance(server);
         var applicationUser = access.Names.ApplicationUser;
-        access = access with { Names = PostgresNames.Create(database: null, access.Names.User), TestPassword = access.DerivedPassword };
-        await MigrateWithRolesAsync(plan, access, applicationUser, server, cancellationToken).ConfigureAwait(false);
+        var names = PostgresNames.Create(database: null, access.Names.User) with { ApplicationUser = applicationUser };
+        access = access with { Names = names, TestPassword = access.DerivedPassword };
+        await MigrateWithRolesAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
         if (plan.Migrations.Count > 0)
         {
             await NamedDatabases.ThrowIfTablesAreElsewhereAsync(access, cancellationToken).ConfigureAwait(false);
@@ -121,9 +122,9 @@ internal static class TemplateDatabase
     }
 
     private static async Task MigrateWithRolesAsync(
-        MigrationPlan plan, PostgresAccess access, string? applicationUser, Instance server, CancellationToken cancellationToken)
+        MigrationPlan plan, PostgresAccess access, Instance server, CancellationToken cancellationToken)
     {
-        if (applicationUser is null)
+        if (access.Names.ApplicationUser is not { } applicationUser)
         {
             await CreateAndMigrateAsync().ConfigureAwait(false);
             return;

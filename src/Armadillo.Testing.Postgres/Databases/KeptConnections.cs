@@ -24,7 +24,8 @@ internal sealed class KeptConnections(SuperuserClient client, Func<string, bool>
     /// <summary>Finds what a kept session would be in the way of: a limit, or a role that may not terminate it.</summary>
     private const string ObstacleQuery = """
         SELECT EXISTS (SELECT FROM pg_database WHERE datconnlimit >= 0)
-            OR EXISTS (SELECT FROM pg_roles WHERE rolcanlogin AND rolname <> $1 AND NOT pg_has_role(oid, 'pg_signal_backend', 'USAGE'))
+            OR EXISTS (SELECT FROM pg_roles WHERE rolcanlogin AND (rolname <> $1 OR oid IN (SELECT datdba FROM pg_database))
+                AND NOT pg_has_role(oid, 'pg_signal_backend', 'USAGE'))
         """;
 
     private readonly Lock _lock = new();
@@ -39,7 +40,7 @@ internal sealed class KeptConnections(SuperuserClient client, Func<string, bool>
     {
         await client.ExecuteAsync([ResetRole.BuildCreateStatement(client.Access)], cancellationToken).ConfigureAwait(false);
 
-        // The application's role does not own the database, so it cannot drop it.
+        // The application's role cannot drop a database that it does not own.
         object[] exempt = [client.Access.Names.ApplicationUser ?? ""];
         var hasObstacle = (await client.QueryAsync(ObstacleQuery, exempt, row => row.GetBoolean(0), cancellationToken)
             .ConfigureAwait(false))[0];

@@ -112,6 +112,7 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         return
         [
             $"CREATE DATABASE {Quote(name)} TEMPLATE {Names.Template} OWNER {Quote(Names.User)} STRATEGY {strategy} {SignDatabase(name)}",
+            .. Names.ApplicationUser is null ? Array.Empty<string>() : [BuildCopyOwnerStatement(name)],
             BuildCopySettingsStatement(Names.Template, name),
             BuildCopyPrivilegesStatement(Names.Template, name),
         ];
@@ -222,6 +223,14 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     private static PostgresNames ReadNames(IReadOnlyDictionary<string, string> values) => values.TryGetValue("owner", out var owner)
         ? PostgresNames.Create(values["database"], owner) with { ApplicationUser = values["user"] }
         : PostgresNames.Create(values["database"], values["user"]);
+
+    /// <summary>The application's role may get its privileges from owning the database.</summary>
+    private string BuildCopyOwnerStatement(string copy) => "DO " + SqlText.Literal($"""
+        BEGIN
+            EXECUTE format('ALTER DATABASE %I OWNER TO %s', {SqlText.Literal(copy)},
+                (SELECT datdba::regrole FROM pg_database WHERE datname = '{Names.Template}'));
+        END
+        """);
 }
 
 /// <summary>What the kit has created on a server that others run.</summary>

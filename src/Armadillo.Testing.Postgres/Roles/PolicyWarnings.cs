@@ -57,7 +57,7 @@ internal static class PolicyWarnings
             privileged (name, owner) AS (
                 SELECT v.oid::regclass::text, relowner
                 FROM pg_class v JOIN pg_rewrite r ON ev_class = v.oid JOIN pg_depend ON (classid, objid) = (r.tableoid, r.oid)
-                WHERE relkind = 'v' AND refobjid IN (TABLE forced) AND NOT coalesce(
+                WHERE relkind IN ('v', 'm') AND refobjid IN (TABLE forced) AND NOT coalesce(
                     (SELECT option_value FROM pg_options_to_table(reloptions) WHERE option_name = 'security_invoker')::boolean, false)
                 UNION SELECT oid::regproc || '()', proowner FROM pg_proc
                 WHERE prosecdef AND oid NOT IN (TABLE packaged) AND EXISTS (TABLE forced))

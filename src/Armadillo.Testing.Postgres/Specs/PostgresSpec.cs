@@ -278,6 +278,12 @@ public sealed record PostgresSpec : ITopologySpec
     /// </summary>
     public bool KeepNewObjects { get; init => field = _assigned.Add(value); }
 
+    /// <summary>
+    /// Whether the reset removes deleted rows from approximate indexes, such as pgvector's, also in tables with more than 1,000 seeded
+    /// rows. That can take seconds, but a search may otherwise return too few rows. Default: false; true at level 2.
+    /// </summary>
+    public bool VacuumLargeIndexes { get; init => field = _assigned.Add(value); }
+
     /// <summary>The <see cref="Version"/> that was asked for, once the fallback image has been chosen.</summary>
     internal int? ImageVersion { get; init; }
 
@@ -324,7 +330,8 @@ public sealed record PostgresSpec : ITopologySpec
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services
         .AddArmadilloSection<PostgresSpec>("Postgres")
         .AddArmadilloDefault(level: 2, "Postgres:OwnDumpedObjects", "true")
-        .AddArmadilloDefault(level: 2, "Postgres:InheritRoles", "false");
+        .AddArmadilloDefault(level: 2, "Postgres:InheritRoles", "false")
+        .AddArmadilloDefault(level: 2, "Postgres:VacuumLargeIndexes", "true");
 
     internal NpgsqlDataSource CreateDataSource(string connectionString)
     {

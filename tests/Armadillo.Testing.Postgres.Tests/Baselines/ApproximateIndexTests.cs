@@ -21,7 +21,7 @@ public sealed class ApproximateIndexTests
         ALTER ROLE CURRENT_USER SET enable_seqscan = off;
         """;
 
-    private static readonly PostgresSpec _spec = new() { Executable = Prerequisites.NewestPostgresServer };
+    private static readonly PostgresSpec _spec = new() { Executable = Prerequisites.NewestPostgresServer, VacuumLargeIndexes = true };
 
     public ApproximateIndexTests() => ResourceOwner.ForSetUp().Enter();
 
@@ -50,24 +50,27 @@ public sealed class ApproximateIndexTests
         }
 
         Assert.Single(states);
+        await tests.RunAsync(() => tests.Fixture.QueryAsync("TRUNCATE listed"));
+        await tests.RunAsync(() => Assert.Matches("rebuilt .* public.listed", SpecFixture.ReadWarnings(tests.Fixture.Topology)));
     }
 
     [Fact]
     public async Task A_snapshot_that_keeps_dead_rows_is_named_and_a_later_reset_removes_them()
     {
-        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(_spec, Schema));
+        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(_spec with { VacuumLargeIndexes = false }, Schema));
         Npgsql.NpgsqlConnection? reader = null;
         await tests.RunAsync(async () =>
         {
             // The reset ends the transactions of tests, but not one with this application name.
             reader = await tests.Fixture.Server.Access.OpenForResetAsync("test_1", CancellationToken.None);
             await SeededTables.RunAsync(reader, "BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE empty");
-            await tests.Fixture.QueryAsync(Insert("empty", 1, 100));
+            await tests.Fixture.QueryAsync($"{Insert("empty", 1, 100)}; {Insert("large", 1, 1)}");
         });
         await tests.RunAsync(async () =>
         {
             await using var closesReader = reader!;
             Assert.Matches("open transaction .* public.empty", SpecFixture.ReadWarnings(tests.Fixture.Topology));
+            Assert.Matches("public.large.*VacuumLargeIndexes", SpecFixture.ReadWarnings(tests.Fixture.Topology));
             await SeededTables.RunAsync(closesReader, "COMMIT");
         });
 

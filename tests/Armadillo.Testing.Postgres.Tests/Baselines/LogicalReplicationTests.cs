@@ -56,6 +56,16 @@ public sealed class LogicalReplicationTests : ServerTestBase
         Assert.Matches("replication slot relay.*fixture", SpecFixture.ReadWarnings(server.Topology));
     }
 
+    [Fact]
+    public async Task Equal_rows_keep_their_order_too()
+    {
+        const string Keyless = $"{Schema} CREATE TABLE t (n) AS VALUES (1), (2), (1); ALTER TABLE t REPLICA IDENTITY FULL";
+        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(_spec, Keyless));
+        await tests.RunAsync(() => tests.Fixture.QueryAsync("DELETE FROM t WHERE n = 2"));
+
+        await tests.RunAsync(async () => Assert.Equal("{1,2,1}", await tests.Fixture.QueryAsync("SELECT ARRAY(TABLE t)::text")));
+    }
+
     private static async Task AssertOnlyTouchedRowsAsync(PostgresSpec spec)
     {
         await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(spec, Schema));

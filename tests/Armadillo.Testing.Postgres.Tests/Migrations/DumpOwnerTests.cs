@@ -75,7 +75,7 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
             InheritRoles = false,
         });
 
-        Assert.Equal(3L, await QueryAsync(server.ConnectionString, AddTea));
+        Assert.Equal(3L, await QueryAsync(server.ConnectionString, $"SET ROLE shopkeeper; {AddTea}"));
         await QueryAsync(server.ConnectionString, UseEverything);
     }
 

@@ -101,6 +101,17 @@ public sealed class ApplicationUserTests : ServerTestBase
     }
 
     [Fact]
+    public async Task Each_copy_has_the_owner_that_a_migration_has_chosen()
+    {
+        const string Create = "CREATE TABLE mine AS SELECT 1";
+        await using var server = await StartAsync(CreateSpec("""ALTER DATABASE :"DBNAME" OWNER TO "Shop's app";"""));
+        await using var database = await server.CreateDatabaseAsync();
+
+        Assert.Equal(1, await database.ExecuteScalarAsync<int>($"{Create}; TABLE mine"));
+        Assert.Equal(1, await QueryAsync(server.ConnectionString, $"{Create}; TABLE mine"));
+    }
+
+    [Fact]
     public async Task A_view_that_escapes_forced_policies_is_named()
     {
         await using var server = await StartAsync(CreateSpec(

@@ -57,7 +57,7 @@ internal sealed class ScriptTokens(ScriptCursor cursor, SqlDialect dialect, Rege
         _textLength = (int)Math.Min(cursor.Position.Offset - start, _text.Length);
 
         // PostgreSQL reads these as the current time, which decides whether the result can be cached.
-        return token == ScriptToken.Value && IsAny(Text, _relativeTimes) ? ScriptToken.Code : token;
+        return token == ScriptToken.Value && IsAny(Text.TrimStart("EeNn"u8), _relativeTimes) ? ScriptToken.Code : token;
     }
 
     /// <summary>Stops before the next line feed.</summary>

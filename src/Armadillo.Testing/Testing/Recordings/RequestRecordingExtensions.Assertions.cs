@@ -12,10 +12,10 @@ public static partial class RequestRecordingExtensions
     /// <param name="count">The number, 0 or more.</param>
     /// <param name="requests">The entries that count. Default: all.</param>
     /// <exception cref="RequestAssertionException">The number differs, or depends on what a procedure does.</exception>
-    public static void AssertExactly(this RequestRecording recording, int count, Requests? requests = null)
+    public static void AssertExactly(this IRecordingAssertionTarget recording, int count, Requests? requests = null)
     {
         ArgumentNullException.ThrowIfNull(recording);
-        RecordingCounter.ForStatements(recording).AssertExactly(count, requests);
+        RecordingCounter.ForStatements(recording.Self).AssertExactly(count, requests);
     }
 
     /// <summary>Fails if a server has got a statement more often than a threshold, with the same or with other values.</summary>
@@ -23,18 +23,18 @@ public static partial class RequestRecordingExtensions
     /// <param name="requests">The entries that count. Default: all.</param>
     /// <param name="maxOccurrences">How often a statement may occur, 1 or more. Default: 1.</param>
     /// <exception cref="RequestAssertionException">A statement occurs more often.</exception>
-    public static void AssertNoRepeats(this RequestRecording recording, Requests? requests = null, int maxOccurrences = 1)
+    public static void AssertNoRepeats(this IRecordingAssertionTarget recording, Requests? requests = null, int maxOccurrences = 1)
     {
         ArgumentNullException.ThrowIfNull(recording);
-        RecordingCounter.ForStatements(recording).AssertNoRepeats(maxOccurrences, requests);
+        RecordingCounter.ForStatements(recording.Self).AssertNoRepeats(maxOccurrences, requests);
     }
 
     /// <summary>Returns the assertions that count a batch or a pipeline once.</summary>
     /// <param name="recording">The recording.</param>
-    public static RecordedRoundTrips ByRoundTrip(this RequestRecording recording)
+    public static RecordedRoundTrips ByRoundTrip(this IRecordingAssertionTarget recording)
     {
         ArgumentNullException.ThrowIfNull(recording);
-        return new RecordedRoundTrips(recording);
+        return new RecordedRoundTrips(recording.Self);
     }
 
     /// <summary>
@@ -42,27 +42,27 @@ public static partial class RequestRecordingExtensions
     /// </summary>
     /// <param name="recording">The recording. A selection makes no difference.</param>
     /// <exception cref="RequestAssertionException">Something was still open when the recording ended.</exception>
-    public static void AssertNothingLeftOpen(this RequestRecording recording)
+    public static void AssertNothingLeftOpen(this IRecordingAssertionTarget recording)
     {
         ArgumentNullException.ThrowIfNull(recording);
-        var content = recording.Content;
+        var content = recording.Self.Content;
         if (content.Context.OpenRequests is null)
         {
             throw new InvalidOperationException("The hits of a failure point do not show what is left open. Use RecordRequestsAsync.");
         }
 
-        recording.CheckDoubts();
+        recording.Self.CheckDoubts();
         if (content.Context.OpenRequests.Count > 0)
         {
             throw new RequestAssertionException(
-                recording.Describe("The action has left a transaction open:", content.OpenEntries, requests: null));
+                recording.Self.Describe("The action has left a transaction open:", content.OpenEntries, requests: null));
         }
 
         if (content.Context.LeakedConnectionCount is > 0 and var count)
         {
             var heading = string.Create(
                 CultureInfo.InvariantCulture, $"The action has not returned {count} of its connections to the pool.");
-            throw new RequestAssertionException(recording.Describe(heading, content.Entries, requests: null));
+            throw new RequestAssertionException(recording.Self.Describe(heading, content.Entries, requests: null));
         }
     }
 }

@@ -90,5 +90,27 @@ public sealed class DetailedRecordingTests(TestRedis database) : IClassFixture<S
         var sent = await database.RecordRequestsAsync(() => other.StringGetAsync("user:1"));
 
         Assert.Throws<RequestAssertionException>(() => sent.AssertAtMost(0, Requests.Reading()));
+        Assert.Throws<RequestAssertionException>(() => sent.Count);
+        Assert.Throws<RequestAssertionException>(() => sent.Sum(entry => entry.RowCount));
+        Assert.Equal("No requests.", sent.ToString());
+    }
+
+    [Fact]
+    public async Task A_pair_is_one_row_and_a_nested_reply_refuses_to_be_counted()
+    {
+        await Cache.HashSetAsync("user", [new("name", "Ann"), new("city", "Bonn")]);
+        await Cache.StreamAddAsync("events", "kind", "login");
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await Cache.ExecuteAsync("HSCAN", "user", 0, "COUNT", 10);
+            await Cache.StreamReadAsync("events", "0-0");
+            var transaction = Cache.CreateTransaction();
+            await Task.WhenAll(transaction.StreamReadAsync("events", "0-0"), transaction.ExecuteAsync());
+        });
+
+        Assert.Equal(2, sent[0].RowCount);
+        Assert.DoesNotContain("[1 row]", sent.ToString(), StringComparison.Ordinal);
+        Assert.All([sent[1], sent[^2]], entry => Assert.Throws<InvalidOperationException>(() => entry.RowCount));
     }
 }

@@ -273,6 +273,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
             EffectsWithoutRows = rowlessEffects,
             ConfirmingResponses = rowlessEffects.Length > 0 ? ["ok"] : [],
             HasResponse = hasResponse,
+            IsUnacknowledgedWrite = !hasResponse && kind == RequestKind.Write,
             MayWait = command == "getMore" && fields.ContainsKey("maxTimeMS"),
             SessionId = _connectionId,
             ReadStatements = () => CommandStatements.Read(command, target as string, kind, sections),
@@ -303,6 +304,10 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFai
             StatementOutcomes = NeedsDetails && !_responses.IsTruncated
                 ? CommandResponses.ReadBatch(fields, request, request.IsOrdered)
                 : [],
+
+            // Their cursors do not list the documents that they have written.
+            IsRowCountMisleading = request.Kind == RequestKind.Write
+                && (request.Name.Split(' ')[0], response.RowCount) is ("bulkWrite", _) or ("aggregate", 0),
         };
     }
 

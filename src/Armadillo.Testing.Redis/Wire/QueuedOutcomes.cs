@@ -36,7 +36,10 @@ internal sealed class QueuedOutcomes
             else if (position < elements.Count)
             {
                 var element = elements[position++];
-                outcomes.Add(new StatementOutcome(element.ErrorCode, element.CountValues(command)));
+                outcomes.Add(new StatementOutcome(element.ErrorCode, element.CountValues(command))
+                {
+                    IsRowCountMisleading = element.NestsValues(command),
+                });
             }
             else
             {

@@ -226,6 +226,7 @@ internal sealed class RedisReader(RedisProtocol protocol) : ProtocolReader, IFai
             MayWait = mayWait,
             Footprint = CommandKinds.GetFootprint(command, words),
             IsIndependent = !mayWait && !CommandKinds.UsesConnectionState(command),
+            ScanWidth = command is "HSCAN" or "ZSCAN" && !ScansOnlyNames() ? 2 : 1,
             IsConditional = CommandKinds.IsConditional(command, words),
             EffectsWithoutRows = effect is null ? [] : [effect],
             ReadStatements = ReadLater(command, words),
@@ -329,6 +330,9 @@ internal sealed class RedisReader(RedisProtocol protocol) : ProtocolReader, IFai
         };
     }
 
+    /// <summary>The command, its key and its cursor are three words. Every option but NOVALUES and NOSCORES adds two.</summary>
+    private bool ScansOnlyNames() => new RespHead(_requests.Type, _requests.Header).Length % 2 == 0;
+
     private ProtocolResponse CreateResponse(RedisRequest request)
     {
         var reply = new RespHead(_responses.Type, _responses.Header);
@@ -360,7 +364,10 @@ internal sealed class RedisReader(RedisProtocol protocol) : ProtocolReader, IFai
             // A stored value may look like an error or a count.
             ErrorCode = null,
             RowCount = reply.CountValues(request.Command),
-            PageRowCount = RespHead.IsScan(request.Command) && _responses.Elements is [_, var page] ? page.Length : null,
+            PageRowCount = RespHead.IsScan(request.Command) && _responses.Elements is [_, var page]
+                ? page.Length / request.ScanWidth
+                : null,
+            IsRowCountMisleading = reply.NestsValues(request.Command),
             MayHaveUncountedRows = request.QueuedCommands.Any(RespHead.IsScan),
             Number = long.TryParse(value, CultureInfo.InvariantCulture, out var number) ? number : null,
             StatementOutcomes = outcomes,

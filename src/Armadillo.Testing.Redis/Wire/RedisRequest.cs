@@ -14,6 +14,9 @@ internal sealed class RedisRequest(RequestKind kind, string name) : ProtocolRequ
     /// <summary>Whether an empty reply means that it has changed nothing.</summary>
     public bool IsConditional { get; init; }
 
+    /// <summary>For a scan, the number of elements that its reply has for each member.</summary>
+    public int ScanWidth { get; init; } = 1;
+
     /// <summary>Whether it follows a MULTI, so that the server only queues it.</summary>
     public bool IsQueued { get; init; }
 

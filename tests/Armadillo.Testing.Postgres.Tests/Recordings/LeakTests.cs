@@ -48,4 +48,22 @@ public sealed class LeakTests(TestDatabase database) : IClassFixture<StrictShop>
         var failure = Assert.Throws<RequestAssertionException>(sent.AssertNothingLeftOpen);
         Assert.Contains("not returned 1 of its connections", failure.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_batch_without_a_complete_response_has_an_open_transaction_and_no_count()
+    {
+        await using var holder = await database.DataSource.OpenConnectionAsync();
+        await using var connection = await database.DataSource.OpenConnectionAsync();
+        await using var command = new NpgsqlCommand("BEGIN; SELECT generate_series(1, 10000); DELETE FROM orders", connection);
+        await RunAsync(holder, "BEGIN; LOCK orders");
+
+        var (reader, sent) = await database.RecordWithResultAsync(() => command.ExecuteReaderAsync());
+        var countFailure = Record.Exception(() => sent[^1].RowCount);
+        await RunAsync(holder, "ROLLBACK");
+        await reader.DisposeAsync();
+
+        Assert.IsType<InvalidOperationException>(countFailure);
+        var failure = Assert.Throws<RequestAssertionException>(sent.AssertNothingLeftOpen);
+        Assert.Contains("a transaction open", failure.Message, StringComparison.Ordinal);
+    }
 }

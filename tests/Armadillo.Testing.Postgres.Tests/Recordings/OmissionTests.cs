@@ -45,4 +45,15 @@ public sealed class OmissionTests(StrictShop shop, TestDatabase database) : ICla
         Assert.Equal(command.CommandText, Assert.Single(sent.Where(Requests.Reading())).Text);
         Assert.DoesNotContain(sent.Content.Doubts, doubt => doubt.Text.Contains("driver", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task A_recording_warns_if_some_of_its_statements_went_elsewhere()
+    {
+        await using var other = await shop.CreateDatabaseAsync();
+
+        var sent = await database.RecordRequestsAsync(() => Task.WhenAll(database.ExecuteAsync(Order), other.ExecuteAsync(Order)));
+
+        sent.AssertExactly(1);
+        Assert.Contains(sent.Content.Context.Warnings.Printed, warning => warning.Contains(other.Name, StringComparison.Ordinal));
+    }
 }

@@ -58,6 +58,9 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// <summary>Whether the server responds to it. Default: yes.</summary>
     public bool HasResponse { get; init; } = true;
 
+    /// <summary>Whether it may change rows, but asks for no response that would count them. Default: no.</summary>
+    public bool IsUnacknowledgedWrite { get; init; }
+
     /// <summary>Whether the server delays its response until there is something to return, as for a blocking pop. Default: no.</summary>
     public bool MayWait { get; init; }
 

@@ -46,6 +46,10 @@ public sealed record ProtocolResponse(string Text)
     [JsonIgnore]
     public bool MayHaveUncountedRows { get; init; }
 
+    /// <summary>Whether the count is of something else, such as groups of rows, so that recordings distrust it. Default: no.</summary>
+    [JsonIgnore]
+    public bool IsRowCountMisleading { get; init; }
+
     /// <summary>The result if it is one number, such as a counter or a status. Default: a <see cref="Text"/> of digits.</summary>
     public long? Number { get; init; } = PrintedResponses.ReadNumber(Text);
 

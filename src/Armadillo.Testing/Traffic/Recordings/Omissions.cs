@@ -41,8 +41,9 @@ internal sealed class Omissions
         _ownDatabase = isOfThisTest ? _anyDatabase : null;
     }
 
-    public IEnumerable<RecordingDoubt> ListDoubts(bool isUnexpectedlyEmpty)
+    public IEnumerable<RecordingDoubt> ListDoubts(bool isEmpty, bool allowsEmpty)
     {
+        var isUnexpectedlyEmpty = isEmpty && !allowsEmpty;
         if (isUnexpectedlyEmpty && BackgroundCount > 0)
         {
             yield return new(
@@ -58,6 +59,14 @@ internal sealed class Omissions
                 $"{Empty} statements went to the database {_anyDatabase}{sender}. Give the code the test's database, or call "
                 + $"RecordRequestsAsync on the fixture. {Exemption}",
                 CanFail: _ownDatabase is not null);
+        }
+
+        if (!isEmpty && _ownDatabase is not null)
+        {
+            yield return new(
+                $"The recording leaves out statements that went to the database {_ownDatabase}. To include them, call "
+                + "RecordRequestsAsync on the fixture.",
+                CanFail: false);
         }
 
         if (OwnQuery is not null)

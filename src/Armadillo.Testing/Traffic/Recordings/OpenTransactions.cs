@@ -12,7 +12,10 @@ internal static class OpenTransactions
     public static HashSet<ObservedRequest> Find(IEnumerable<ObservedRequest> requests, IEnumerable<ObservedRequest> later)
     {
         var laterRequests = later.ToLookup(request => request.NamedTransaction);
-        return [.. requests.GroupBy(request => request.NamedTransaction ?? request.Transaction).Where(IsOpen).SelectMany(group => group)];
+        var all = requests.ToList();
+        var open = all.GroupBy(request => request.NamedTransaction ?? request.Transaction).Where(IsOpen);
+        var opening = all.Where(AwaitsResponse).GroupBy(request => request.RoundTrip).Where(LeavesBeginOpen);
+        return [.. open.SelectMany(group => group), .. opening.SelectMany(group => group)];
 
         bool IsOpen(IGrouping<object?, ObservedRequest> group) => group.Key switch
         {
@@ -21,6 +24,14 @@ internal static class OpenTransactions
             var name => !group.Concat(laterRequests[name]).Reverse().Any(Ends),
         };
     }
+
+    private static bool AwaitsResponse(ObservedRequest request) =>
+        request is { Response: null, IsAbandoned: false, Request.HasResponse: true };
+
+    private static bool LeavesBeginOpen(IEnumerable<ObservedRequest> requests) =>
+        requests.SelectMany(request => request.Request.Copy().NewStatements).Select(statement => statement.Operation)
+            .Where(operation => operation is StatementOperation.Begin or StatementOperation.Commit or StatementOperation.Rollback)
+            .ToList() is [.., StatementOperation.Begin];
 
     /// <summary>A request that ends one transaction and leaves its connection in another has begun that one.</summary>
     private static bool Begins(ObservedRequest request) => !request.ContinuesTransaction || Ends(request);

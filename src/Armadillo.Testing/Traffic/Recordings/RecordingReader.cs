@@ -57,13 +57,13 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
     /// <summary>Some servers report zero rows for a statement that has none to count.</summary>
     private static StatementOutcome WithMeaningfulCount(StatementOutcome outcome, RequestStatement statement) =>
         outcome.RowCount == 0 && statement.Operation is not (StatementOperation.Read or StatementOperation.Write or StatementOperation.Lock)
-            ? StatementOutcome.Uncounted
+            ? StatementOutcome.Uncounted with { IsRowCountMisleading = outcome.IsRowCountMisleading }
             : outcome;
 
     private static bool MayHaveUncountedRows(RequestOutcome outcome, RequestStatement statement) => outcome.Answered.Response switch
     {
         _ when statement.ControlsTransaction => false,
-        null => outcome.Answered.Request.HasResponse && statement.Operation == StatementOperation.Read,
+        null => outcome.Answered.Request.HasResponse || outcome.Answered.Request.IsUnacknowledgedWrite,
         { MayHaveUncountedRows: true } => true,
 
         // The response has one count for several statements.
@@ -86,11 +86,10 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
             NumberBatches();
         }
 
-        var isUnexpectedlyEmpty = _entries.Count == 0 && !context.Settings.Options.AllowEmpty;
         var open = _sources.Where(source => context.OpenRequests?.Contains(source.Request) == true).Select(source => source.Entry);
         return new RecordingContent(_entries, _unattributedServers, context)
         {
-            Doubts = [.. context.Omissions.ListDoubts(isUnexpectedlyEmpty)],
+            Doubts = [.. context.Omissions.ListDoubts(isEmpty: _entries.Count == 0, context.Settings.Options.AllowEmpty)],
             OpenEntries = [.. open],
         };
     }

@@ -49,7 +49,10 @@ internal sealed class RequestOutcomes
             return new RequestOutcome(request, all, ProvesCount: false);
         }
 
-        var whole = new StatementOutcome(response?.ErrorCode, count == 1 ? response?.RowCount : null);
+        var whole = new StatementOutcome(response?.ErrorCode, count == 1 ? response?.RowCount : null)
+        {
+            IsRowCountMisleading = response is { IsRowCountMisleading: true },
+        };
         return new RequestOutcome(request, Enumerable.Repeat(whole, count).ToArray(), ProvesCount: false);
     }
 

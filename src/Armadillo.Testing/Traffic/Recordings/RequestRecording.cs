@@ -16,7 +16,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     internal RequestRecording(Func<RecordingContent> read) => _content = new Lazy<RecordingContent>(read);
 
     /// <summary>The number of entries.</summary>
-    public int Count => WarnOfDoubts().Entries.Count;
+    public int Count => CheckDoubts().Entries.Count;
 
     /// <summary>The number of statements that were left out, because an application's background work has sent them.</summary>
     public int BackgroundCount => Content.Context.Omissions.BackgroundCount;
@@ -79,7 +79,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     public override string ToString() => RecordingText.List(WarnOfDoubts());
 
     /// <inheritdoc/>
-    public IEnumerator<SentRequest> GetEnumerator() => WarnOfDoubts().Entries.GetEnumerator();
+    public IEnumerator<SentRequest> GetEnumerator() => CheckDoubts().Entries.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -114,17 +114,17 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
         RecordingText.DescribeFailure(heading, Content with { Entries = entries }, requests);
 
     /// <summary>Fails or warns if an assertion might pass only because statements were left out.</summary>
-    internal void CheckDoubts()
+    internal RecordingContent CheckDoubts()
     {
         if (Content.Context.Settings.IsStrict && Content.Doubts.Any(doubt => doubt.CanFail))
         {
             throw new RequestAssertionException(string.Join('\n', Content.Doubts.Select(doubt => doubt.Text)));
         }
 
-        WarnOfDoubts();
+        return WarnOfDoubts();
     }
 
-    /// <summary>The assertions of a test framework only read the list, which must stay possible.</summary>
+    /// <summary>Printing a doubtful recording must stay possible.</summary>
     private RecordingContent WarnOfDoubts()
     {
         foreach (var doubt in Content.Doubts)

@@ -57,7 +57,19 @@ public sealed class SentRequest
     /// The number of rows, documents or values that it has changed, or else returned; <see langword="null"/> if the response does not say.
     /// </summary>
     /// <exception cref="InvalidOperationException">Its rows could not be counted, and <c>Tests:StrictRecordings</c> is on.</exception>
-    public long? RowCount => Outcome.RowCount ?? PageRowCount ?? ReportUnknownCount();
+    public long? RowCount
+    {
+        get
+        {
+            var count = Outcome.IsRowCountMisleading ? ShownOutcome.RowCount : Outcome.RowCount ?? PageRowCount;
+            if (Outcome.IsRowCountMisleading || (count is null && MayHaveUncountedRows))
+            {
+                ReportUnknownCount();
+            }
+
+            return count;
+        }
+    }
 
     /// <summary>Whether the server has not run it, for example because an earlier statement of its batch has failed.</summary>
     public bool WasSkipped => Outcome.WasSkipped;
@@ -96,8 +108,9 @@ public sealed class SentRequest
     /// <summary>The entries of its transaction, including itself.</summary>
     internal IReadOnlyList<SentRequest> TransactionEntries { get; init; } = [];
 
-    private StatementOutcome ShownOutcome =>
-        Context.Settings.IsDetailed ? Outcome with { RowCount = Outcome.RowCount ?? PageRowCount } : Outcome;
+    private StatementOutcome ShownOutcome => Context.Settings.IsDetailed
+        ? Outcome with { RowCount = Outcome.IsRowCountMisleading ? null : Outcome.RowCount ?? PageRowCount }
+        : Outcome;
 
     private ProtocolRequest Request => _keepsStatements ? _request : _request.Copy();
 
@@ -131,9 +144,9 @@ public sealed class SentRequest
     }
 
     /// <summary>A sum or a comparison would take null for no rows.</summary>
-    private long? ReportUnknownCount()
+    private void ReportUnknownCount()
     {
-        if (MayHaveUncountedRows && Outcome is { ErrorCode: null, WasSkipped: false })
+        if (Outcome is { ErrorCode: null, WasSkipped: false })
         {
             var message = $"The row count of '{Shape.Outline}' is unknown, because no response has shown it. "
                 + "To check the other rows, leave the statement out with Where or Except.";
@@ -144,8 +157,6 @@ public sealed class SentRequest
 
             Context.Warnings.Add(message);
         }
-
-        return null;
     }
 
     private string? DescribeOutcome() => ShownOutcome switch

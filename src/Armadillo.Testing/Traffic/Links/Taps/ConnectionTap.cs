@@ -126,6 +126,10 @@ internal sealed class ConnectionTap
             _requests.Output.End(kind);
             _responses.ReportFarewell();
             Observation.Transaction?.IsAbandoned = true;
+            foreach (var exchange in Unfinished)
+            {
+                exchange.Observed?.IsAbandoned = true;
+            }
         }
         else if (kind != LinkChunkKind.Data)
         {

@@ -31,6 +31,9 @@ internal sealed class ObservedRequest(string server, string? database, ProtocolR
 
     public long ResponseTimestamp { get; set; }
 
+    /// <summary>Whether its connection has closed or become unreadable before the client got a response.</summary>
+    public bool IsAbandoned { get; set; }
+
     /// <summary>The transaction that its connection was in before or afterwards; null for none.</summary>
     public ConnectionTransaction? Transaction { get; set; }
 

@@ -117,6 +117,7 @@ internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest req
         if (!IsAbandoned)
         {
             IsAbandoned = true;
+            Observed?.IsAbandoned = true;
             connection.Gate?.OnAbandoned(this);
         }
     }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>What has become of one statement of a request.</summary>
@@ -13,4 +15,8 @@ public sealed record StatementOutcome(string? ErrorCode, long? RowCount)
 
     /// <summary>Whether the server has not run the statement.</summary>
     public bool WasSkipped { get; private init; }
+
+    /// <inheritdoc cref="ProtocolResponse.IsRowCountMisleading"/>
+    [JsonIgnore]
+    public bool IsRowCountMisleading { get; init; }
 }

@@ -65,6 +65,7 @@ public sealed class CountTests(TestDatabase database) : IClassFixture<StrictShop
     [InlineData("SELECT * FROM orders ORDER BY public.to_day(note)")]
     [InlineData("SELECT \"Total\"()")]
     [InlineData("SELECT width_bucket(1, 0, 5, 2), pg_total_relation_size('orders')")]
+    [InlineData("WITH a(x) AS (SELECT 1), b(y, z) AS (VALUES (2, 3)), c(n) AS MATERIALIZED (TABLE a) SELECT * FROM orders, b, c")]
     [InlineData("drop table if exists ids; create temp table ids as (select to_day(note) from orders); drop table ids")]
     public async Task An_ordinary_read_writes_nothing(string sql)
     {

@@ -54,6 +54,14 @@ public sealed class SqlStatementTests
     }
 
     [Theory]
+    [InlineData("WITH a AS (SELECT 1), b(x, y) AS NOT MATERIALIZED (SELECT 2, 3) SELECT * FROM a, b", null)]
+    [InlineData("WITH a AS (SELECT 1), b(x) AS (SELECT settle(1)) SELECT * FROM a, b", "settle()")]
+    [InlineData("SELECT * FROM t, settle(id) AS (total int)", "settle()")]
+    [InlineData("SELECT id, settle(id) AS total FROM t", "settle()")]
+    public void The_column_list_of_a_common_table_expression_is_no_call(string sql, string? routine) =>
+        Assert.Equal(routine, Assert.Single(Read(sql).Statements).Routine);
+
+    [Theory]
     [InlineData("INSERT INTO t (a, b) OVERRIDING SYSTEM VALUE VALUES (f(1, 2), 'x'), (3, 'y') RETURNING 4", "a=1 a=2 b=x a=3 b=y =4")]
     [InlineData("SELECT 1 FROM t WHERE a <> 'x' AND b IN (2, 3) AND c->>'d' = lower('y') LIMIT 4", "=1 a=x b=2 b=3 =d d=y =4")]
     public void A_value_has_the_name_of_its_column(string sql, string expected) =>

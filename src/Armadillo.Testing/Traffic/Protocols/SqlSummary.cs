@@ -98,7 +98,8 @@ internal sealed record SqlSummary(StatementOperation Operation, string Name)
             // These words come before a type or an alias, whose parentheses are no call.
             if (tokens[index + 1] != "(" || !SqlTokens.IsName(tokens[index])
                 || GetWord(tokens, index - 1) is "AS" or ":" or ")" or "WITH" or "RECURSIVE" or "COPY" or "INTO"
-                || (index > 2 && tokens[index - 1] == "." && GetWord(tokens, index - 3) == "INTO"))
+                || (index > 2 && tokens[index - 1] == "." && GetWord(tokens, index - 3) == "INTO")
+                || NamesSubquery(tokens, index))
             {
                 continue;
             }
@@ -110,6 +111,25 @@ internal sealed record SqlSummary(StatementOperation Operation, string Name)
                 yield return name;
             }
         }
+    }
+
+    /// <summary>Recognizes <c>b</c> in <c>WITH a AS (…), b (x, y) AS (SELECT …)</c>. After a call, <c>AS (</c> defines columns.</summary>
+    private static bool NamesSubquery(List<string> tokens, int name)
+    {
+        var index = name + 2;
+        while (GetWord(tokens, index + 1) == "," && SqlTokens.IsName(tokens[index]))
+        {
+            index += 2;
+        }
+
+        if (tokens[name - 1] != "," || GetWord(tokens, index + 1) != ")" || GetWord(tokens, index + 2) != "AS")
+        {
+            return false;
+        }
+
+        return (GetWord(tokens, index + 3), GetWord(tokens, index + 4), GetWord(tokens, index + 5))
+            is ("(", "SELECT" or "WITH" or "TABLE" or "(", _) or ("(", "VALUES", "(") or ("MATERIALIZED", "(", _)
+            or ("NOT", "MATERIALIZED", "(");
     }
 
     private static SqlSummary OfQuery(List<string> tokens, string verb)

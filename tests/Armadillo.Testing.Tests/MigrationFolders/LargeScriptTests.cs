@@ -18,6 +18,7 @@ public sealed class LargeScriptTests : IDisposable
     [InlineData(false, "COPY t (a, b) FROM stdin;\r\n", "#\tit's; ~\\N\r\n", "\\.\r\n")]
     [InlineData(false, "\\copy t from stdin\n", "#\t~\n", "\\.\n")]
     [InlineData(false, "", "INSERT INTO t VALUES (-#.5e-3, E'\\';', '\\', $a$;'\n$a$, lower('~')) ON CONFLICT DO NOTHING;\n", "")]
+    [InlineData(false, "", "INSERT INTO t VALUES (#, 'Title\n---\n~\r\n-- \r\nAnn');\n", "")]
     [InlineData(false, "", "SELECT pg_catalog.lowrite(0, '\\x#~');\n", "")]
     [InlineData(false, "INSERT INTO t VALUES ('", "#~\n", "');")]
     [InlineData(true, "/*!40101 SET NAMES utf8 */;\nINSERT INTO `t` VALUES\n", "(#,'it\\'s; ''~',_binary '\0',0x#F),\n", "(NULL);")]
@@ -37,6 +38,7 @@ public sealed class LargeScriptTests : IDisposable
     [InlineData("INSERT INTO other.t VALUES (1, 'a')")]
     [InlineData("INSERT INTO t VALUES (1, 'a'), (2, now())")]
     [InlineData("INSERT INTO t VALUES (1, 'today')")]
+    [InlineData("INSERT INTO t VALUES (1, 'a\n-- Down\n')")]
     [InlineData("INSERT INTO t VALUES (1, '\0')")]
     [InlineData("/* COPY t FROM stdin;\n*/\n\\i part.sql\nCOMMIT")]
     public void What_differs_in_more_than_its_values_is_in_the_text(string statement)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.MigrationFolders.Scripts;
@@ -19,7 +20,7 @@ internal sealed class ScriptTokens(ScriptCursor cursor, SqlDialect dialect, Rege
     private static readonly string[] _valueWords = ["NULL", "TRUE", "FALSE", "_binary"];
     private static readonly string[] _relativeTimes = ["'now'", "'today'", "'yesterday'", "'tomorrow'"];
 
-    private readonly bool _hasBackticks = dialect == SqlDialect.Backticks;
+    private readonly bool _hasBackticks = dialect.Quoting == SqlQuoting.Backticks;
     private readonly byte[] _text = new byte[ScriptCursor.Lookahead];
     private int _textLength;
 
@@ -87,6 +88,10 @@ internal sealed class ScriptTokens(ScriptCursor cursor, SqlDialect dialect, Rege
 
         return false;
     }
+
+    /// <summary>Every marker has words, unlike a rule in Markdown or the line above a signature.</summary>
+    private static bool MayBeMarker(ReadOnlySpan<byte> line) =>
+        line.StartsWith("--"u8) && line.TrimStart("- \t\r"u8) is not [(byte)'\n', ..];
 
     /// <summary>The sign, the decimal point and what follows them are further tokens.</summary>
     private static bool IsNumber(ReadOnlySpan<byte> word)
@@ -214,7 +219,7 @@ internal sealed class ScriptTokens(ScriptCursor cursor, SqlDialect dialect, Rege
         IsSignificant |= (char)rest[0] switch
         {
             '\0' => !_hasBackticks,
-            '\n' => rest.StartsWith("\n--"u8),
+            '\n' => MayBeMarker(rest[1..]),
             '$' or '{' => IsPlaceholder(rest),
             _ => false,
         };

@@ -28,6 +28,8 @@ internal sealed class DumpOwnership(PostgresAccess access, bool inheritsRoles)
     public string IsUnrestricted => $"""
         (SELECT NOT bool_or(is_guarded) AND count(DISTINCT owner) = 1 FROM dumped)
         AND NOT EXISTS (SELECT FROM pg_default_acl)
+        AND NOT EXISTS (SELECT FROM pg_roles r, pg_policy, unnest(polroles) role
+            WHERE r.oid IN (SELECT owner FROM dumped) AND NOT rolsuper AND role <> 0 AND pg_has_role(r.oid, role, 'USAGE'))
         AND NOT EXISTS (SELECT FROM pg_auth_members
             WHERE member >= {UserId} AND roleid IN ('pg_read_all_data'::regrole, 'pg_write_all_data'::regrole))
         """;

@@ -126,14 +126,14 @@ internal static class TemplateDatabase
     {
         if (access.Names.ApplicationUser is not { } applicationUser)
         {
-            await CreateAndMigrateAsync().ConfigureAwait(false);
+            await CreateAndMigrateAsync(access).ConfigureAwait(false);
             return;
         }
 
         var role = new ApplicationRole(access, applicationUser);
         await role.MigrateAsync(CreateAndMigrateAsync, server, cancellationToken).ConfigureAwait(false);
 
-        async Task CreateAndMigrateAsync()
+        async Task CreateAndMigrateAsync(PostgresAccess migrationAccess)
         {
             // As in most containers for development, migrations may create roles and extensions. Tests may create databases, as
             // EnsureCreated() does.
@@ -142,7 +142,7 @@ internal static class TemplateDatabase
                 cancellationToken,
                 $"CREATE ROLE {user} LOGIN SUPERUSER CREATEDB PASSWORD '{access.TestPassword}'",
                 $"CREATE DATABASE {access.Names.Template} OWNER {user}").ConfigureAwait(false);
-            await MigrateAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
+            await MigrateAsync(plan, migrationAccess, server, cancellationToken).ConfigureAwait(false);
         }
     }
 

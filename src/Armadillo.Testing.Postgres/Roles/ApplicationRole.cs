@@ -14,12 +14,12 @@ internal sealed class ApplicationRole(PostgresAccess access, string name)
     /// <param name="migrateAsync">Creates the owner and the template, and runs the migrations.</param>
     /// <param name="server">The server.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    public async Task MigrateAsync(Func<Task> migrateAsync, Instance server, CancellationToken cancellationToken)
+    public async Task MigrateAsync(Func<PostgresAccess, Task> migrateAsync, Instance server, CancellationToken cancellationToken)
     {
         MigrationException? firstFailure = null;
         try
         {
-            await migrateAsync().ConfigureAwait(false);
+            await migrateAsync(access).ConfigureAwait(false);
         }
         catch (MigrationException e)
         {
@@ -40,7 +40,8 @@ internal sealed class ApplicationRole(PostgresAccess access, string name)
         await access.AdministerAsync(cancellationToken, $"CREATE ROLE {PostgresAccess.Quote(name)} LOGIN").ConfigureAwait(false);
         try
         {
-            await migrateAsync().ConfigureAwait(false);
+            // With the first connection string, code migrations would get closed connections and the type OIDs of the dropped template.
+            await migrateAsync(access with { Address = access.Address.WithApplicationName("second run") }).ConfigureAwait(false);
         }
         catch (MigrationException e) when (firstFailure is not null && RoleHints.SaysThatRoleExists(e.Message, name))
         {
@@ -81,7 +82,7 @@ internal sealed class ApplicationRole(PostgresAccess access, string name)
             cancellationToken).ConfigureAwait(false);
         await access.AdministerAsync(cancellationToken, [.. others, $"DROP ROLE {roles}"]).ConfigureAwait(false);
 
-        // Code migrations would get the terminated connections from their pools.
+        // A migration may have composed a connection string of its own.
         NpgsqlVersions.ClearPoolsOf([access.Port]);
     }
 

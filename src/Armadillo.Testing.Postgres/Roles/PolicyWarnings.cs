@@ -16,6 +16,7 @@ internal static class PolicyWarnings
         Bypassed,
         Owned,
         Inherited,
+        ForOtherRoles,
         RunsAsOwner,
     }
 
@@ -53,6 +54,9 @@ internal static class PolicyWarnings
                 WHERE rolname = {SqlText.Literal(names.TestUser)}),
             packaged AS (SELECT objid FROM pg_depend WHERE deptype = 'e'),
             guarded AS (SELECT * FROM pg_class WHERE oid IN (SELECT polrelid FROM pg_policy) AND oid NOT IN (TABLE packaged)),
+            policies AS (SELECT polrelid, polpermissive,
+                    EXISTS (SELECT FROM unnest(polroles) role WHERE role = 0 OR pg_has_role(tester.oid, role, 'USAGE')) AS applies
+                FROM pg_policy, tester),
             forced AS (SELECT oid FROM guarded WHERE relrowsecurity AND relforcerowsecurity),
             privileged (name, owner) AS (
                 SELECT v.oid::regclass::text, relowner
@@ -68,10 +72,13 @@ internal static class PolicyWarnings
                 WHEN NOT is_application AND to_regrole('{names.MembershipRole}') IS NULL AND EXISTS (
                     SELECT FROM pg_policy JOIN pg_auth_members ON roleid = ANY (polroles)
                     WHERE polrelid = guarded.oid AND member = tester.oid AND pg_has_role(member, roleid, 'USAGE')) THEN '{Cause.Inherited}'
+                WHEN NOT is_application AND (
+                    SELECT bool_or(NOT polpermissive AND NOT applies) OR NOT bool_or(polpermissive AND applies)
+                    FROM policies WHERE polrelid = guarded.oid HAVING NOT bool_and(applies)) THEN '{Cause.ForOtherRoles}'
                 END, guarded.oid::regclass::text
             FROM guarded, tester
             UNION SELECT '{Cause.RunsAsOwner}', name FROM privileged, tester
-            WHERE is_application AND pg_get_userbyid(owner) = {SqlText.Literal(names.User)}
+            WHERE is_application AND owner IN (SELECT oid FROM pg_roles WHERE rolsuper OR rolname = {SqlText.Literal(names.User)})
         ) findings (cause, name) WHERE cause IS NOT NULL ORDER BY 1, 2
         """;
 
@@ -88,6 +95,7 @@ internal static class PolicyWarnings
             Cause.Owned => $"{problem}, which has the rights of the owner. {remedy}",
             Cause.Inherited => $"the tests' user inherits the row-level security policies of other roles on {objects}. "
                 + $"Set ApplicationUser, or set Postgres:InheritRoles to false. {DefaultsLevels.Level2Advice}",
+            Cause.ForOtherRoles => $"{problem}, because they name other roles. {remedy} Or use SET ROLE.",
             _ => $"FORCE ROW LEVEL SECURITY has no effect inside {objects}, because the owner is a superuser here. If production's "
                 + "owner is an ordinary role, create it in a migration and give it these objects.",
         };

@@ -1,3 +1,4 @@
+using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
 
 namespace Examples.Postgres.Roles;

@@ -79,6 +79,20 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
         await QueryAsync(server.ConnectionString, UseEverything);
     }
 
+    [Fact]
+    public async Task The_user_does_not_inherit_policies_through_the_owner_of_a_dump()
+    {
+        var dump = await SaveAsync((await DumpAsync(Everything)).Replace(" postgres", " shopkeeper", StringComparison.Ordinal));
+        await using var server = await StartAsync(new PostgresSpec
+        {
+            Migrations = [Migration.FromSql(Roles.ApplicationUserTests.Notes + "CREATE ROLE shopkeeper IN ROLE support"), dump],
+            OwnDumpedObjects = true,
+            InheritRoles = false,
+        });
+
+        Assert.Equal(1L, await QueryAsync(server.ConnectionString, Roles.ApplicationUserTests.Count));
+    }
+
     [Theory]
     [InlineData("--use-set-session-authorization")]
     [InlineData("--clean --if-exists --quote-all-identifiers --inserts")]

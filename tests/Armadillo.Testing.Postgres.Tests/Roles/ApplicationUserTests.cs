@@ -112,10 +112,32 @@ public sealed class ApplicationUserTests : ServerTestBase
     }
 
     [Fact]
-    public async Task A_view_that_escapes_forced_policies_is_named()
+    public async Task The_second_run_of_a_code_migration_knows_the_new_types()
     {
-        await using var server = await StartAsync(CreateSpec(
-            "CREATE VIEW everyone AS TABLE notes; CREATE VIEW mine WITH (security_invoker = on) AS TABLE notes"));
+        var seed = Migration.FromCode("tags", async (database, cancellationToken) =>
+        {
+            await using var connection = new NpgsqlConnection(database.ConnectionString);
+            await connection.OpenAsync(cancellationToken);
+            await using var insert = new NpgsqlCommand("INSERT INTO tags VALUES ($1)", connection);
+            insert.Parameters.Add(new NpgsqlParameter { Value = new Dictionary<string, string> { ["kind"] = "tea" } });
+            await insert.ExecuteNonQueryAsync(cancellationToken);
+        });
+        var spec = CreateSpec("CREATE TABLE tags (pairs hstore)");
+
+        await using var server = await StartAsync(spec with { Extensions = ["hstore"], Migrations = [.. spec.Migrations, seed] });
+
+        Assert.Equal("tea", await QueryAsync(server.OwnerConnectionString, "SELECT pairs -> 'kind' FROM tags"));
+    }
+
+    [Theory]
+    [InlineData("tester")]
+    [InlineData("postgres")]
+    public async Task A_view_that_escapes_forced_policies_is_named(string owner)
+    {
+        await using var server = await StartAsync(CreateSpec($"""
+            CREATE VIEW everyone AS TABLE notes; ALTER VIEW everyone OWNER TO {owner};
+            CREATE VIEW mine WITH (security_invoker = on) AS TABLE notes
+            """));
 
         Assert.Contains("no effect inside everyone, because", SpecFixture.ReadWarnings(server.Topology), StringComparison.Ordinal);
         await Assert.ThrowsAsync<NotSupportedException>(() => server.Instances.CreateAsync("blog"));

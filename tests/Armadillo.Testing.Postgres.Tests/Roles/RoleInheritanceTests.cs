@@ -35,6 +35,26 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
     }
 
     [Fact]
+    public async Task Tables_whose_deciding_policies_name_other_roles_are_named()
+    {
+        await using var server = await StartAsync(new PostgresSpec
+        {
+            InheritRoles = false,
+            Migrations =
+            [
+                Migration.FromSql(Notes + """
+                    CREATE TABLE closed (); ALTER TABLE closed ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+                    CREATE POLICY own ON closed TO support USING (true);
+                    CREATE TABLE wide (); ALTER TABLE wide ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+                    CREATE POLICY everything ON wide USING (true); CREATE POLICY own ON wide AS RESTRICTIVE TO support USING (false);
+                    """),
+            ],
+        });
+
+        Assert.Matches("policies of closed, wide do not apply .* other roles.*ApplicationUser", SpecFixture.ReadWarnings(server.Topology));
+    }
+
+    [Fact]
     [Needs("newest-postgres")]
     public Task The_newest_server_can_do_without_inheritance() =>
         AssertInheritsNothingAsync(_spec with { Executable = Prerequisites.NewestPostgresServer });

@@ -1,3 +1,4 @@
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Recordings;
 using Armadillo.Testing.RequestFailures;
 using Microsoft.Extensions.DependencyInjection;
@@ -39,6 +40,36 @@ public sealed class DetailedRecordingTests(TestRedis database) : IClassFixture<S
 
         Task CountAsync(string key) =>
             Task.WhenAll(Enumerable.Range(0, 500).Select(_ => Cache.StringIncrementAsync(key, flags: CommandFlags.FireAndForget)));
+    }
+
+    [Fact]
+    public async Task A_command_behind_a_delayed_one_is_recorded()
+    {
+        await database.FailurePoints.SetAsync(Requests.Writing(), Fail.Delay(TimeSpan.FromMilliseconds(300)).Once());
+        var writes = Task.CompletedTask;
+
+        var sent = await database.RecordRequestsAsync(() =>
+        {
+            writes = WriteInTurnAsync();
+            return Task.CompletedTask;
+        });
+
+        await writes;
+        sent.AssertExactly(2);
+
+        async Task WriteInTurnAsync()
+        {
+            await Cache.StringSetAsync("a", 1);
+            await Cache.StringSetAsync("b", 2);
+        }
+    }
+
+    [Fact]
+    public async Task A_list_from_a_script_refuses_to_be_counted()
+    {
+        var sent = await database.RecordRequestsAsync(() => Cache.ExecuteAsync("EVAL", "return {1, {2, 3, 4}}", 0));
+
+        Assert.Throws<InvalidOperationException>(() => Assert.Single(sent).RowCount);
     }
 
     [Fact]

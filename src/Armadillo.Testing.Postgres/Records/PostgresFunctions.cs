@@ -9,16 +9,19 @@ internal static class PostgresFunctions
 {
     /// <summary>
     /// A name stands for all its overloads in all schemas. A compiled function that is parallel safe cannot write even if it is volatile,
-    /// as generators of UUIDs are. Of the stable built-in functions, only those that export XML read tables.
+    /// as generators of UUIDs are. Of the stable built-in functions, only those that export XML read tables. Every aggregate is marked
+    /// as immutable, so its support functions decide.
     /// </summary>
     private const string Query = """
-        SELECT lower(proname::text), max(CASE
-            WHEN provolatile = 'i' THEN 0
-            WHEN provolatile = 'v' AND NOT (proparallel = 's' AND lanname IN ('internal', 'c')) THEN 2
-            WHEN pronamespace = 'pg_catalog'::regnamespace AND proname !~ '_to_xml' THEN 0
+        SELECT lower(called.proname::text), max(CASE
+            WHEN p.provolatile = 'i' THEN 0
+            WHEN p.provolatile = 'v' AND NOT (p.proparallel = 's' AND lanname IN ('internal', 'c')) THEN 2
+            WHEN p.pronamespace = 'pg_catalog'::regnamespace AND p.proname !~ '_to_xml' THEN 0
             ELSE 1 END)
-        FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language l ON l.oid = prolang
-        WHERE lower(proname::text) = ANY ($1) GROUP BY 1
+        FROM pg_catalog.pg_proc called LEFT JOIN pg_catalog.pg_aggregate ON aggfnoid = called.oid
+            JOIN pg_catalog.pg_proc p ON p.oid = ANY (ARRAY[called.oid, aggtransfn::oid, aggfinalfn::oid])
+            JOIN pg_catalog.pg_language l ON l.oid = p.prolang
+        WHERE lower(called.proname::text) = ANY ($1) GROUP BY 1
         """;
 
     public static IEnumerable<Instance> ListInstances(PostgresServer server) =>

@@ -17,9 +17,10 @@ internal readonly record struct RespHead(char Type, string Header)
 
     public static bool IsScan(string command) => command.EndsWith("SCAN", StringComparison.Ordinal);
 
-    /// <summary>Returns whether the values are in lists within the reply, so that its length does not count them.</summary>
-    public bool NestsValues(string command) =>
-        Length > 0 && command is "XREAD" or "XREADGROUP" or "XAUTOCLAIM" or "LMPOP" or "BLMPOP" or "ZMPOP" or "BZMPOP";
+    /// <summary>Returns whether the values may be in lists within the reply, so that its length does not count them.</summary>
+    public bool NestsValues(string command) => Length > 0
+        && command is "XREAD" or "XREADGROUP" or "XAUTOCLAIM" or "LMPOP" or "BLMPOP" or "ZMPOP" or "BZMPOP"
+            or "EVAL" or "EVAL_RO" or "EVALSHA" or "EVALSHA_RO" or "FCALL" or "FCALL_RO";
 
     /// <summary>Returns the number of values in the reply. The single value that a write returns does not say what has changed.</summary>
     public long? CountValues(string command)

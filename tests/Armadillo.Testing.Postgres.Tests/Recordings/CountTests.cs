@@ -66,6 +66,8 @@ public sealed class CountTests(TestDatabase database) : IClassFixture<StrictShop
     [InlineData("SELECT \"Total\"()")]
     [InlineData("SELECT width_bucket(1, 0, 5, 2), pg_total_relation_size('orders')")]
     [InlineData("WITH a(x) AS (SELECT 1), b(y, z) AS (VALUES (2, 3)), c(n) AS MATERIALIZED (TABLE a) SELECT * FROM orders, b, c")]
+    [InlineData("SELECT xmlelement(name a, note), localtimestamp(0) FROM orders WHERE note SIMILAR TO ('a') FETCH FIRST (1) ROW ONLY")]
+    [InlineData("SELECT corr(x, n) FROM unnest('{1}'::int[]) WITH ORDINALITY t(x, n)")]
     [InlineData("drop table if exists ids; create temp table ids as (select to_day(note) from orders); drop table ids")]
     public async Task An_ordinary_read_writes_nothing(string sql)
     {
@@ -77,6 +79,8 @@ public sealed class CountTests(TestDatabase database) : IClassFixture<StrictShop
 
     [Theory]
     [InlineData("SELECT to_day('2020-01-01'), place()")]
+    [InlineData("SELECT place_all(id) FROM orders")]
+    [InlineData("SHOW timezone; SELECT pg_is_in_recovery(), place()")]
     [InlineData("SELECT pg_notify('a', 'b')")]
     [InlineData("SELECT to_day(note) INTO days FROM orders")]
     [InlineData("CREATE TEMP TABLE ids AS SELECT place()")]
@@ -88,6 +92,16 @@ public sealed class CountTests(TestDatabase database) : IClassFixture<StrictShop
 
         Assert.Throws<RequestAssertionException>(() => sent.AssertAtMost(0, Requests.Writing()));
         Assert.Throws<RequestAssertionException>(() => sent.AssertExactly(1, Requests.Writing()));
+    }
+
+    [Theory]
+    [InlineData("CALL place_one()")]
+    [InlineData("DO $$ BEGIN PERFORM place(); END $$")]
+    public async Task The_rows_of_a_procedure_or_a_block_are_unknown(string sql)
+    {
+        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(sql));
+
+        Assert.Throws<InvalidOperationException>(() => sent.Sum(entry => entry.RowCount));
     }
 
     [Fact]

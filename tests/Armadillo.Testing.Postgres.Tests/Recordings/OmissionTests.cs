@@ -25,6 +25,20 @@ public sealed class OmissionTests(StrictShop shop, TestDatabase database) : ICla
     }
 
     [Fact]
+    public async Task A_recording_warns_of_a_server_whose_statements_were_all_background_work()
+    {
+        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(Order));
+        var omissions = new Omissions();
+        omissions.AddBackgroundWork("postgres", statementCount: 3);
+        omissions.AddBackgroundWork("reports", statementCount: 3);
+
+        var doubt = Assert.Single(omissions.ListDoubts([.. sent], allowsEmpty: false));
+
+        Assert.Contains("nothing for reports", doubt.Text, StringComparison.Ordinal);
+        Assert.Empty(omissions.ListDoubts([.. sent], allowsEmpty: true));
+    }
+
+    [Fact]
     public async Task A_recording_whose_statements_all_went_elsewhere_names_that_database()
     {
         await using var other = await shop.CreateDatabaseAsync();
@@ -34,16 +48,27 @@ public sealed class OmissionTests(StrictShop shop, TestDatabase database) : ICla
         Assert.Contains(other.Name, Assert.Throws<RequestAssertionException>(() => sent.AssertAtMost(5)).Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_query_of_types_stays_in_unless_the_driver_has_made_it()
+    [Theory]
+    [InlineData("")]
+    [InlineData("SET app.tenant = 'a'; ")]
+    public async Task A_query_of_types_stays_in_unless_the_driver_has_made_it(string preparation)
     {
+        const string Query = "SELECT typname FROM pg_type";
         await using var source = NpgsqlDataSource.Create(database.ConnectionString);
-        await using var command = source.CreateCommand("SELECT typname FROM pg_type");
+        await using var command = source.CreateCommand(preparation + Query);
 
         var sent = await database.RecordRequestsAsync(command.ExecuteScalarAsync);
 
-        Assert.Equal(command.CommandText, Assert.Single(sent.Where(Requests.Reading())).Text);
+        Assert.Equal(Query, Assert.Single(sent.Where(Requests.Reading())).Text);
         Assert.DoesNotContain(sent.Content.Doubts, doubt => doubt.Text.Contains("driver", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_lookup_of_procedures_without_a_call_is_named()
+    {
+        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync("SELECT 1 FROM information_schema.routines LIMIT 1"));
+
+        Assert.Contains(sent.Content.Doubts, doubt => doubt.Text.Contains("information_schema.routines", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ internal static class SqlFunctions
         all and any array as between by case cast cube distinct else except exists filter from group grouping having ilike in index
         intersect is join key lateral like limit match against materialized not offset on only or over partition rollup row select sets
         some then union using values when where with within zone bit char character decimal numeric time timestamp varchar varying
-        conflict returning set
+        conflict returning set current_time localtime localtimestamp xmlattributes xmlconcat xmlelement xmlforest xmlparse xmlserialize
         """;
 
     private const string BuiltIns = """

@@ -95,11 +95,7 @@ internal sealed record SqlSummary(StatementOperation Operation, string Name)
         var hasTable = IsWritingVerb(tokens, 0) || (from >= 0 && GetWord(tokens, from + 2) != "(");
         for (var index = 1; index + 1 < tokens.Count; index++)
         {
-            // These words come before a type or an alias, whose parentheses are no call.
-            if (tokens[index + 1] != "(" || !SqlTokens.IsName(tokens[index])
-                || GetWord(tokens, index - 1) is "AS" or ":" or ")" or "WITH" or "RECURSIVE" or "COPY" or "INTO"
-                || (index > 2 && tokens[index - 1] == "." && GetWord(tokens, index - 3) == "INTO")
-                || NamesSubquery(tokens, index))
+            if (tokens[index + 1] != "(" || !SqlTokens.IsName(tokens[index]) || IsNoFunction(tokens, index))
             {
                 continue;
             }
@@ -113,6 +109,16 @@ internal sealed record SqlSummary(StatementOperation Operation, string Name)
         }
     }
 
+    /// <summary>Returns whether the word before a parenthesis is a type, an alias, a table or a keyword.</summary>
+    private static bool IsNoFunction(List<string> tokens, int index) => GetWord(tokens, index - 1) switch
+    {
+        "AS" or ":" or ")" or "WITH" or "RECURSIVE" or "COPY" or "INTO" or "FETCH" or "ORDINALITY" => true,
+        "SIMILAR" => GetWord(tokens, index) == "TO",
+        "." => index > 2 && GetWord(tokens, index - 3) == "INTO",
+        "," => NamesSubquery(tokens, index),
+        _ => false,
+    };
+
     /// <summary>Recognizes <c>b</c> in <c>WITH a AS (…), b (x, y) AS (SELECT …)</c>. After a call, <c>AS (</c> defines columns.</summary>
     private static bool NamesSubquery(List<string> tokens, int name)
     {
@@ -122,7 +128,7 @@ internal sealed record SqlSummary(StatementOperation Operation, string Name)
             index += 2;
         }
 
-        if (tokens[name - 1] != "," || GetWord(tokens, index + 1) != ")" || GetWord(tokens, index + 2) != "AS")
+        if (GetWord(tokens, index + 1) != ")" || GetWord(tokens, index + 2) != "AS")
         {
             return false;
         }

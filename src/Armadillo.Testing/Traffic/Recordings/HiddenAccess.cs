@@ -9,6 +9,14 @@ internal sealed class HiddenAccess(FunctionCatalog functions)
 {
     private readonly HashSet<(string Server, long? Session, string Name)> _temporaryTables = [];
 
+    /// <summary>Returns whether a statement runs a procedure or a block of code, whose response need not count its rows.</summary>
+    public static bool RunsCode(RequestStatement statement) => Split(statement) switch
+    {
+        ["CALL", ..] => true,
+        ["DO", ..] => statement.Dialect.DoRunsCodeBlock,
+        _ => false,
+    };
+
     /// <summary>Call it for the statements in their order.</summary>
     /// <param name="request">The request.</param>
     /// <param name="statement">One of its statements.</param>

@@ -54,6 +54,6 @@ internal sealed class LateRequests(TopologyLinks links, RecordingScope scope, Re
 
     private bool Pipelines(LinkTarget target) => settings.IsDetailed && target.Protocol is { ClientsPipeline: true };
 
-    private bool AwaitsResponse(ConnectionTap connection) =>
-        Pipelines(connection.Target) && observer.Covers(connection) && connection.Pending is { IsInServer: true, Request.MayWait: false };
+    private bool AwaitsResponse(ConnectionTap connection) => Pipelines(connection.Target) && observer.Covers(connection)
+        && (connection.HoldsRequest || connection.Pending is { IsInServer: true, Request.MayWait: false });
 }

@@ -14,13 +14,15 @@ internal sealed class Omissions
     private const string Empty = "The recording is empty, but";
     private const string Exemption = "If the action is meant to send nothing here, pass new() { AllowEmpty = true }.";
 
+    private readonly SortedSet<string> _backgroundServers = new(StringComparer.Ordinal);
+
     /// <summary>Another database that the test is known to have used.</summary>
     private string? _ownDatabase;
 
     /// <summary>Another database that this test or a parallel one has used.</summary>
     private string? _anyDatabase;
 
-    public int BackgroundCount { get; set; }
+    public int BackgroundCount { get; private set; }
 
     /// <summary>A query of the application that was taken for a driver's; null for none.</summary>
     public string? OwnQuery { get; set; }
@@ -28,7 +30,19 @@ internal sealed class Omissions
     /// <summary>A query that was taken for a driver's, and may be the application's; null for none.</summary>
     public string? UnattributedQuery { get; set; }
 
+    /// <summary>A traced query that was taken for a driver's lookup of a procedure; null for none.</summary>
+    public string? Lookup { get; set; }
+
     public bool WereRequestsStillComing { get; set; }
+
+    public void AddBackgroundWork(string server, int statementCount)
+    {
+        BackgroundCount += statementCount;
+        if (statementCount > 0)
+        {
+            _backgroundServers.Add(server);
+        }
+    }
 
     public void AddOtherDatabase(ProtocolRequest request, bool isOfThisTest)
     {
@@ -41,8 +55,9 @@ internal sealed class Omissions
         _ownDatabase = isOfThisTest ? _anyDatabase : null;
     }
 
-    public IEnumerable<RecordingDoubt> ListDoubts(bool isEmpty, bool allowsEmpty)
+    public IEnumerable<RecordingDoubt> ListDoubts(List<SentRequest> entries, bool allowsEmpty)
     {
+        var isEmpty = entries.Count == 0;
         var isUnexpectedlyEmpty = isEmpty && !allowsEmpty;
         if (isUnexpectedlyEmpty && BackgroundCount > 0)
         {
@@ -50,6 +65,14 @@ internal sealed class Omissions
                 $"{Empty} statements were left out as background work. If the action hands its work to a worker, pass "
                 + $"new() {{ IncludeBackgroundWork = true }}. {Exemption}",
                 CanFail: true);
+        }
+
+        if (!isEmpty && !allowsEmpty && _backgroundServers.Except(entries.Select(entry => entry.Server)).FirstOrDefault() is { } server)
+        {
+            yield return new(
+                $"The recording has nothing for {server}, whose statements were all left out as background work. If the action hands its "
+                + $"work to a worker, pass new() {{ IncludeBackgroundWork = true }}. {Exemption}",
+                CanFail: false);
         }
 
         if (isUnexpectedlyEmpty && _anyDatabase is not null)
@@ -76,9 +99,11 @@ internal sealed class Omissions
                 CanFail: isUnexpectedlyEmpty);
         }
 
-        if (UnattributedQuery is not null)
+        // A driver looks up a procedure in order to call it.
+        var unexplainedLookup = Lookup is null || entries.Exists(entry => entry.Statement.Routine is not null) ? null : Lookup;
+        if ((UnattributedQuery ?? unexplainedLookup) is { } query)
         {
-            yield return new($"The recording leaves out '{UnattributedQuery}', which resembles a query of a driver.", CanFail: false);
+            yield return new($"The recording leaves out '{query}', which resembles a query of a driver.", CanFail: false);
         }
 
         if (WereRequestsStillComing)

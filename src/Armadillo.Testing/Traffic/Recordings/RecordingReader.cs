@@ -89,7 +89,7 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
         var open = _sources.Where(source => context.OpenRequests?.Contains(source.Request) == true).Select(source => source.Entry);
         return new RecordingContent(_entries, _unattributedServers, context)
         {
-            Doubts = [.. context.Omissions.ListDoubts(isEmpty: _entries.Count == 0, context.Settings.Options.AllowEmpty)],
+            Doubts = [.. context.Omissions.ListDoubts(_entries, context.Settings.Options.AllowEmpty)],
             OpenEntries = [.. open],
         };
     }
@@ -105,7 +105,8 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
         var statements = parsed.Indexes.ConvertAll(index => parsed.Request.NewStatements[index]);
         if (kept.Sender.Origin == WorkOrigin.Background)
         {
-            context.Omissions.BackgroundCount += statements.Count(statement => statement.Operation != StatementOperation.Session);
+            var count = statements.Count(statement => statement.Operation != StatementOperation.Session);
+            context.Omissions.AddBackgroundWork(kept.Observed.Server, count);
             return;
         }
 
@@ -150,7 +151,7 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
             RoundTrip = _roundTrips[observed.RoundTrip],
             MayBePipelined = observed.MayBePipelined,
             PageRowCount = parsed.Indexes.Count == 1 ? observed.Response?.PageRowCount : null,
-            MayHaveUncountedRows = MayHaveUncountedRows(outcome, statement),
+            MayHaveUncountedRows = MayHaveUncountedRows(outcome, statement) || (access is not null && HiddenAccess.RunsCode(statement)),
             Shape = parsed.IsCut(index) ? shape with { Text = shape.Text + SecretMask.CutMark } : shape,
             Outcome = WithMeaningfulCount(outcome.Outcomes[position], readOnly ?? statement),
             Transaction = transaction,
@@ -191,10 +192,18 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
         {
             context.Omissions.UnattributedQuery ??= GetOutline();
         }
+        else if (kept is { IsTraced: true, Sender.Origin: not WorkOrigin.Background } && DriverQueries.IsLookup(request))
+        {
+            context.Omissions.Lookup ??= GetOutline();
+        }
 
         return true;
 
-        string GetOutline() => _shapes.Get(request, request.NewStatements[0], kept.Observed.Database).Outline;
+        string GetOutline()
+        {
+            var query = request.NewStatements.FirstOrDefault(statement => statement.Operation != StatementOperation.Session);
+            return _shapes.Get(request, query ?? request.NewStatements[0], kept.Observed.Database).Outline;
+        }
     }
 
     /// <returns>Null for a statement that shows what it does.</returns>

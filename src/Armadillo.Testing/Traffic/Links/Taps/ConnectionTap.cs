@@ -67,6 +67,9 @@ internal sealed class ConnectionTap
     /// <summary>The oldest request that the server is working on.</summary>
     public WireExchange? Pending => _responses.Pending;
 
+    /// <summary>Whether a complete request is waiting in the link, for example at a failure point.</summary>
+    public bool HoldsRequest => _requests.Undelivered.Count > 0;
+
     public bool WantsRequests => !IsFrozen && _requests.WantsData;
 
     /// <summary>The number of recordings for which the responses stay in the socket.</summary>

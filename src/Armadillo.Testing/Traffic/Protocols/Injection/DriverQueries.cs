@@ -23,14 +23,18 @@ internal static class DriverQueries
 
     /// <summary>
     /// Returns whether a request that looks like a driver's is the application's if the driver has traced it as a command. Drivers do not
-    /// trace how they connect, apart from Npgsql's batch that asks for the role of a server, which has a SHOW.
+    /// trace how they connect, apart from Npgsql's batch that asks for the role of a server.
     /// </summary>
-    public static bool IsOfApplicationIfTraced(ProtocolRequest request) => request.NewStatements.All(
-        statement => statement.Operation != StatementOperation.Session && (Include(request) || statement.Tables.Any(IsCatalog)));
+    public static bool IsOfApplicationIfTraced(ProtocolRequest request) =>
+        !request.NewStatements.Any(AsksWhetherReadOnly)
+        && (Include(request) || request.NewStatements.All(statement => statement.Tables.Any(IsCatalog)));
 
     /// <summary>Returns whether a request reads types, and lacks the column by which Npgsql's own query is known.</summary>
     public static bool IsUnfamiliarTypeQuery(ProtocolRequest request) => request.NewStatements.Any(ReadsTypes)
         && !request.NewStatements.Any(statement => statement.Source?.Contains("elemtypoid", StringComparison.Ordinal) == true);
+
+    private static bool AsksWhetherReadOnly(RequestStatement statement) =>
+        statement.Source?.Contains("SHOW default_transaction_read_only", StringComparison.Ordinal) == true;
 
     private static bool LoadTypes(IReadOnlyList<RequestStatement> statements) =>
         statements.Any(ReadsTypes) && statements.All(statement => statement.Tables.Count == 0 || statement.Tables.Any(IsCatalog));

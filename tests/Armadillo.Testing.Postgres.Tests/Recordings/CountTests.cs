@@ -61,6 +61,17 @@ public sealed class CountTests(TestDatabase database) : IClassFixture<StrictShop
             check => Assert.Contains("1 × INSERT", Assert.Throws<RequestAssertionException>(check).Message, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task An_assertion_refuses_a_copy_of_the_entries_and_names_the_way_to_select()
+    {
+        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(Order));
+        var copy = sent.Where(entry => entry.RoundTrip > 1);
+
+        Assert.All<Action>(
+            [() => copy.AssertExactly(0), () => copy.AssertNoRepeats(), () => copy.ByRoundTrip(), copy.AssertNothingLeftOpen],
+            check => Assert.Contains("Where(Requests)", Assert.Throws<ArgumentException>(check).Message, StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("SELECT * FROM orders ORDER BY public.to_day(note)")]
     [InlineData("SELECT \"Total\"()")]

@@ -9,7 +9,7 @@ namespace Armadillo.Testing.Recordings;
 /// <remarks>
 /// If a connection could not be read or a limit was passed, every member throws an <see cref="InvalidOperationException"/> with the cause.
 /// </remarks>
-public sealed class RequestRecording : IReadOnlyList<SentRequest>, Results.IRecordingAssertionTarget
+public sealed class RequestRecording : IReadOnlyList<SentRequest>
 {
     private readonly Lazy<RecordingContent> _content;
 

@@ -137,7 +137,8 @@ public sealed class PostgresServerTests : ServerTestBase
     [Fact]
     public async Task Two_servers_that_fill_the_cache_at_once_both_work()
     {
-        var servers = await Task.WhenAll(Enumerable.Range(0, 2).Select(_ => StartAsync(Migration.FromSql("CREATE TABLE t (id integer)"))));
+        var spec = new PostgresSpec { Migrations = [Migration.FromSql("CREATE TABLE t (id integer)")], CacheDirectory = Cache };
+        var servers = await Task.WhenAll(StartAsync(spec), StartAsync(spec));
 
         foreach (var server in servers)
         {

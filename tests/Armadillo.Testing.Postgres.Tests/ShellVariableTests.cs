@@ -36,7 +36,8 @@ public sealed class ShellVariableTests : ServerTestBase, IDisposable
     public async Task They_change_no_migration()
     {
         const string Settings = "SELECT concat_ws(' ', current_setting('timezone'), current_setting('datestyle'), current_setting('search_path'))";
-        await using var server = await StartAsync(Migration.FromSql($"CREATE TABLE written AS {Settings} AS settings"));
+        var migration = Migration.FromSql($"CREATE TABLE written AS {Settings} AS settings");
+        await using var server = await StartAsync(new PostgresSpec { Migrations = [migration], CacheDirectory = Cache });
         await using var database = await server.CreateDatabaseAsync();
 
         const string Expected = "GMT ISO, MDY \"$user\", public";
@@ -47,7 +48,7 @@ public sealed class ShellVariableTests : ServerTestBase, IDisposable
     [Fact]
     public async Task They_do_not_send_applications_to_another_server()
     {
-        await using var server = await StartAsync(new PostgresSpec());
+        await using var server = await StartAsync(new PostgresSpec { CacheDirectory = Cache });
 
         var application = await server.StartApplicationAsync(new ApplicationSpec("shell", "sh", "-c", "env | grep ^PG; exec sleep 1000")
         {

@@ -45,7 +45,7 @@ main() {
 prepare() {
   command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK that global.json names and put it on PATH."
   results=$(mktemp -d)
-  trap 'stop_engine; remove_temporary_downloads; rm -rf "$results"' EXIT
+  trap 'stop_engine; remove_temporary_downloads; unmount_memory_directory; rm -rf "$results"' EXIT
   mkdir -p artifacts
   rm -f artifacts/flaky.txt artifacts/test-times.tsv
   all_projects=$(scripts/test-projects.sh)
@@ -81,8 +81,36 @@ test_extended_tier() {
   left_out=
   [ -n "${TEST_MATRIX:-}" ] || left_out="Each behaviour was tested once. --matrix adds other versions, frameworks, images and seeds."
   build_with_servers "$all_projects" Armadillo.Testing.sln true emulator/src/Armadillo.ArangodEmulator
+  [ -n "${TEST_MATRIX:-}" ] || speed_up_tests
   say "Running all other tests"
   run_tests "$all_projects" --filter 'Tier!=Basic' $(sed 's|.*/|--may-be-empty |' <<<"$basic_projects")
+}
+
+# The basic tier and --matrix still run the portable assemblies, with their files on the disk.
+speed_up_tests() {
+  say "Precompiling the assemblies that the tests share"
+  scripts/precompile-tests.sh "$configuration" || fail "Precompiling failed."
+  mount_memory_directory
+}
+
+# Keeps temporary files in memory, because the servers copy and delete thousands of them. /dev/shm will not do: a container has its own,
+# which hides the files that are copied to that path.
+mount_memory_directory() {
+  local available_gib=$(awk '/^MemAvailable:/ { print int($2 / 1024 / 1024) }' /proc/meminfo)
+  [ -z "${TMPDIR:-}" ] && [ "$(id -u)" = 0 ] && [ "$available_gib" -ge 16 ] || return 0
+
+  # The name is short, because the path of a socket has 107 characters at most.
+  local directory=$(mktemp -d /tmp/XXXX)
+  if mount -t tmpfs -o size=75%,mode=1777 armadillo-tests "$directory" 2>/dev/null; then
+    memory_directory=$directory
+    export TMPDIR=$directory
+  else
+    rmdir "$directory"
+  fi
+}
+
+unmount_memory_directory() {
+  [ -z "$memory_directory" ] || { umount --lazy "$memory_directory" && rmdir "$memory_directory"; }
 }
 
 # The last two releases without a tag, and the newest tag before this commit.
@@ -198,5 +226,5 @@ finish() {
 
 configuration=${CONFIGURATION:-Debug}
 counts='^([0-9]+) passed, ([0-9]+) failed, ([0-9]+) skipped$'
-runner_options=() passed=0 failed=0 skipped=0 flaky=0 left_out=
+runner_options=() passed=0 failed=0 skipped=0 flaky=0 left_out= memory_directory=
 main "$@"

@@ -1,0 +1,37 @@
+#!/usr/bin/env bash
+# Replaces the assemblies that many test projects share with ReadyToRun images. Each of the hundreds of test processes would otherwise
+# compile the same methods again. The next build restores the portable assemblies. Does nothing where the compiler is not available.
+# Usage: scripts/precompile-tests.sh [CONFIGURATION]
+set -euo pipefail
+cd "$(dirname "$0")/.."
+configuration=${1:-Debug}
+images=artifacts/precompiled
+
+# With fewer copies, compiling all methods costs more than it saves.
+min_copies=9
+
+compiler=$(dotnet msbuild src/Armadillo.Testing -t:_FindReadyToRunCompiler -getProperty:_ReadyToRunCompiler | tail -1)
+[ -x "$compiler" ] || exit 0
+mapfile -t frameworks < <(dotnet --list-runtimes | sed -nE 's|^(\S+) (10\.\S+) \[(.*)\]$|-r:\3/\2/*.dll|p' | tac)
+
+# Prints the checksum, size and path of each assembly. Wine runs the excluded projects, and cannot load code for Linux.
+list_assemblies() {
+  find tests samples emulator/tests -regex ".*/bin/$configuration/net10\.0/[^/]*\.dll" -links 1 \
+    ! -path '*.Windows.*' ! -path 'samples/ClusterTour/*' -exec cksum {} +
+}
+
+rm -rf $images
+mkdir -p $images
+list_assemblies | awk '{ key = $1 "-" $2; paths[key] = paths[key] " " $3 } END { for (key in paths) print key paths[key] }' > $images/list
+
+while read -r key paths; do
+  read -ra copies <<<"$paths"
+  [ ${#copies[@]} -ge $min_copies ] || continue
+  image=$images/$key/${copies[0]##*/}
+  mkdir "$images/$key"
+  if "$compiler" "${copies[0]}" -o "$image" "${frameworks[@]}" "-r:${copies[0]%/*}/*.dll" > "$images/$key/log" 2>&1; then
+    for copy in "${copies[@]}"; do ln -f "$image" "$copy"; done
+  else
+    echo "${image##*/} stays portable; see $images/$key/log."
+  fi
+done < $images/list

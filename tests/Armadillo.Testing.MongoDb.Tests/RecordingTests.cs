@@ -1,4 +1,5 @@
 using Armadillo.Testing.Recordings;
+using Armadillo.Testing.Recordings.Results;
 using MongoDB.Bson;
 using MongoDB.Driver;
 

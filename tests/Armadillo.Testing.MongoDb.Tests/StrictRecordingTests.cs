@@ -1,3 +1,4 @@
+using Armadillo.Testing.Recordings.Results;
 using Microsoft.Extensions.DependencyInjection;
 using MongoDB.Bson;
 using MongoDB.Driver;

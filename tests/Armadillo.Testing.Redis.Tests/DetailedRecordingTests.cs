@@ -1,5 +1,6 @@
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Recordings;
+using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 using Microsoft.Extensions.DependencyInjection;
 using StackExchange.Redis;

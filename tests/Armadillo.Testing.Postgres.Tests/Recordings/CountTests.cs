@@ -1,4 +1,5 @@
 using Armadillo.Testing.Recordings;
+using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;
@@ -59,17 +60,6 @@ public sealed class CountTests(TestDatabase database) : IClassFixture<StrictShop
         Assert.All<Action>(
             [() => sent.AssertExactly(0), () => sent.AssertExactly(2), () => sent.AssertExactly(1, Requests.Reading())],
             check => Assert.Contains("1 × INSERT", Assert.Throws<RequestAssertionException>(check).Message, StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task An_assertion_refuses_a_copy_of_the_entries_and_names_the_way_to_select()
-    {
-        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(Order));
-        var copy = sent.Where(entry => entry.RoundTrip > 1);
-
-        Assert.All<Action>(
-            [() => copy.AssertExactly(0), () => copy.AssertNoRepeats(), () => copy.ByRoundTrip(), copy.AssertNothingLeftOpen],
-            check => Assert.Contains("Where(Requests)", Assert.Throws<ArgumentException>(check).Message, StringComparison.Ordinal));
     }
 
     [Theory]

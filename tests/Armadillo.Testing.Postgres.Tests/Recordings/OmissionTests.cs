@@ -1,5 +1,6 @@
 using Armadillo.Testing.Postgres.Tests.FailurePoints;
 using Armadillo.Testing.Recordings;
+using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;

@@ -17,9 +17,11 @@ namespace UserSuite
 
             Assert.Equal("list: 1 of 3", sent.AssertExactly(3, Requests.Reading()));
             Assert.Equal("sequence: 1 of 3", sent.AssertExactly(3));
-            Assert.Equal("collection: 1 of 2", sent.AssertNoRepeats(Requests.Reading(), 2));
+            Assert.Equal("untyped: 1 of 2", sent.AssertNoRepeats(Requests.Reading(), 2));
+            Assert.Equal("untyped: 1 of 2", sent.ToList().AssertNoRepeats(Requests.Reading(), 2));
             Assert.Equal("generic: 1", sent.ByRoundTrip());
             Assert.Equal("recording: 1", sent.AssertNothingLeftOpen());
+            Assert.Equal("own: 7", await database.RecordWithResultAsync(() => Task.FromResult(7)));
         }
     }
 }
@@ -34,11 +36,13 @@ namespace UserSuite.Assertions
         public static string AssertExactly(this IEnumerable<SentRequest> sent, int count, string because = "") =>
             $"sequence: {sent.Count()} of {count}{because}";
 
-        public static string AssertNoRepeats(this IReadOnlyCollection<SentRequest> sent, Requests requests, int limit) =>
-            $"collection: {((RequestRecording)sent).Where(requests).Count} of {limit}";
+        public static string AssertNoRepeats(this System.Collections.IEnumerable sent, Requests _, int limit) =>
+            $"untyped: {sent.Cast<object>().Count()} of {limit}";
 
         public static string ByRoundTrip<T>(this IEnumerable<T> sent) => $"generic: {sent.Count()}";
 
         public static string AssertNothingLeftOpen(this RequestRecording sent) => $"recording: {sent.Count}";
+
+        public static async Task<string> RecordWithResultAsync<T>(this object _, Func<Task<T>> action) => $"own: {await action()}";
     }
 }

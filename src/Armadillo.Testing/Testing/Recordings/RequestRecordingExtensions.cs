@@ -1,11 +1,10 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Recordings;
-using Armadillo.Testing.Recordings.Results;
 
 namespace Armadillo.Testing;
 
 /// <summary>Lets a test see the requests that its code sends to servers. The fixture needs <c>[ObserveConnections]</c>.</summary>
-public static partial class RequestRecordingExtensions
+public static class RequestRecordingExtensions
 {
     /// <summary>Runs an action, and returns the statements that have arrived at the fixture's servers meanwhile.</summary>
     /// <remarks>
@@ -60,37 +59,5 @@ public static partial class RequestRecordingExtensions
         }
 
         return first.Parts.Host.Recordings.RecordAsync(servers, target.RecordedDatabase, action, options);
-    }
-
-    /// <summary>Records an action as <c>RecordRequestsAsync</c> does, and also returns its result.</summary>
-    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/param|/exception"/>
-    public static Task<RecordedResult<T>> RecordWithResultAsync<T>(
-        this ITopologyFixture target, Func<Task<T>> action, RecordingOptions? options = null) =>
-        KeepResultAsync(action, run => target.RecordRequestsAsync(run, options));
-
-    /// <summary>Records an action as <c>RecordRequestsAsync</c> does, and also returns its result.</summary>
-    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/param|/exception"/>
-    public static Task<RecordedResult<T>> RecordWithResultAsync<T>(
-        this Topology target, Func<Task<T>> action, RecordingOptions? options = null) =>
-        KeepResultAsync(action, run => target.RecordRequestsAsync(run, options));
-
-    /// <summary>Records an action as <c>RecordRequestsAsync</c> does, and also returns its result.</summary>
-    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/param|/exception"/>
-    public static Task<RecordedResult<T>> RecordWithResultAsync<T>(
-        this Instance target, Func<Task<T>> action, RecordingOptions? options = null) =>
-        KeepResultAsync(action, run => target.RecordRequestsAsync(run, options));
-
-    /// <summary>Records an action as <c>RecordRequestsAsync</c> does, and also returns its result.</summary>
-    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/param|/exception"/>
-    public static Task<RecordedResult<T>> RecordWithResultAsync<T>(
-        this IRecordableResource target, Func<Task<T>> action, RecordingOptions? options = null) =>
-        KeepResultAsync(action, run => target.RecordRequestsAsync(run, options));
-
-    private static async Task<RecordedResult<T>> KeepResultAsync<T>(Func<Task<T>> action, Func<Func<Task>, Task<RequestRecording>> record)
-    {
-        ArgumentNullException.ThrowIfNull(action);
-        T result = default!;
-        var recording = await record(async () => result = await action().ConfigureAwait(false)).ConfigureAwait(false);
-        return new RecordedResult<T>(result, recording);
     }
 }

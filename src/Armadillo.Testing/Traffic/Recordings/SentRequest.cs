@@ -9,7 +9,7 @@ namespace Armadillo.Testing.Recordings;
 /// <summary>
 /// One entry of a recording: an SQL statement, a command, a message or an HTTP request. A batch has an entry for each statement.
 /// </summary>
-public sealed class SentRequest : Results.IRecordingEntry
+public sealed class SentRequest
 {
     private readonly ProtocolRequest _request;
     private readonly int _index;

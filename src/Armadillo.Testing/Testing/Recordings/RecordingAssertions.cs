@@ -1,73 +1,67 @@
 using System.Globalization;
-using Armadillo.Testing.Recordings;
-using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Recordings.Results;
 
-public static partial class RequestRecordingExtensions
+/// <summary>Checks a <see cref="RequestRecording"/>. The namespace keeps these methods apart from your own with the same names.</summary>
+public static class RecordingAssertions
 {
     /// <summary>Fails if there are more or fewer entries, and lists them.</summary>
     /// <param name="recording">The recording.</param>
     /// <param name="count">The number, 0 or more.</param>
     /// <param name="requests">The entries that count. Default: all.</param>
     /// <exception cref="RequestAssertionException">The number differs, or depends on what a procedure does.</exception>
-    public static void AssertExactly(this IEnumerable<IRecordingEntry> recording, int count, Requests? requests = null) =>
-        RecordingCounter.ForStatements(AsRecording(recording)).AssertExactly(count, requests);
+    public static void AssertExactly(this RequestRecording recording, int count, Requests? requests = null)
+    {
+        ArgumentNullException.ThrowIfNull(recording);
+        RecordingCounter.ForStatements(recording).AssertExactly(count, requests);
+    }
 
     /// <summary>Fails if a server has got a statement more often than a threshold, with the same or with other values.</summary>
     /// <param name="recording">The recording.</param>
     /// <param name="requests">The entries that count. Default: all.</param>
     /// <param name="maxOccurrences">How often a statement may occur, 1 or more. Default: 1.</param>
     /// <exception cref="RequestAssertionException">A statement occurs more often.</exception>
-    public static void AssertNoRepeats(this IEnumerable<IRecordingEntry> recording, Requests? requests = null, int maxOccurrences = 1) =>
-        RecordingCounter.ForStatements(AsRecording(recording)).AssertNoRepeats(maxOccurrences, requests);
+    public static void AssertNoRepeats(this RequestRecording recording, Requests? requests = null, int maxOccurrences = 1)
+    {
+        ArgumentNullException.ThrowIfNull(recording);
+        RecordingCounter.ForStatements(recording).AssertNoRepeats(maxOccurrences, requests);
+    }
 
     /// <summary>Returns the assertions that count a batch or a pipeline once.</summary>
     /// <param name="recording">The recording.</param>
-    public static RecordedRoundTrips ByRoundTrip(this IEnumerable<IRecordingEntry> recording) => new(AsRecording(recording));
+    public static RecordedRoundTrips ByRoundTrip(this RequestRecording recording)
+    {
+        ArgumentNullException.ThrowIfNull(recording);
+        return new RecordedRoundTrips(recording);
+    }
 
     /// <summary>
     /// Fails if the action has left a transaction open, or if a driver's counters show that it has not returned a connection to its pool.
     /// </summary>
     /// <param name="recording">The recording. A selection makes no difference.</param>
     /// <exception cref="RequestAssertionException">Something was still open when the recording ended.</exception>
-    public static void AssertNothingLeftOpen(this IEnumerable<IRecordingEntry> recording)
+    public static void AssertNothingLeftOpen(this RequestRecording recording)
     {
-        var whole = AsRecording(recording);
-        var content = whole.Content;
+        ArgumentNullException.ThrowIfNull(recording);
+        var content = recording.Content;
         if (content.Context.OpenRequests is null)
         {
             throw new InvalidOperationException("The hits of a failure point do not show what is left open. Use RecordRequestsAsync.");
         }
 
-        whole.CheckDoubts();
+        recording.CheckDoubts();
         if (content.Context.OpenRequests.Count > 0)
         {
             throw new RequestAssertionException(
-                whole.Describe("The action has left a transaction open:", content.OpenEntries, requests: null));
+                recording.Describe("The action has left a transaction open:", content.OpenEntries, requests: null));
         }
 
         if (content.Context.LeakedConnectionCount is > 0 and var count)
         {
             var heading = string.Create(
                 CultureInfo.InvariantCulture, $"The action has not returned {count} of its connections to the pool.");
-            throw new RequestAssertionException(whole.Describe(heading, content.Entries, requests: null));
+            throw new RequestAssertionException(recording.Describe(heading, content.Entries, requests: null));
         }
-    }
-
-    // Another sequence of entries does not know what the recording has left out, so an assertion on it could pass by chance.
-    private static RequestRecording AsRecording(IEnumerable<IRecordingEntry> recording)
-    {
-        ArgumentNullException.ThrowIfNull(recording);
-        if (recording is not RequestRecording whole)
-        {
-            throw new ArgumentException(
-                "This assertion needs a RequestRecording, not a list or a LINQ query of its entries. "
-                + "Select entries with recording.Where(Requests) or recording.Except(Requests).",
-                nameof(recording));
-        }
-
-        return whole;
     }
 }

@@ -72,7 +72,7 @@ dotnet build docs/site/Assemblies.csproj -c Debug --nologo -v quiet -clp:ErrorsO
 
 rm -rf $pages artifacts/site
 write_source_page samples
-while read -r page; do copy_page "$page"; done < <(list_files '*.md' ':!docs/site' ':!src' ':!templates' ':!.github')
+while read -r page; do copy_page "$page"; done < <(list_files '*.md' ':!docs/site' ':!src' ':!emulator/src' ':!templates' ':!.github')
 cp -R docs/toc.yml docs/images $pages/docs
 cp docs/site/toc.yml $pages
 

@@ -10,9 +10,11 @@ internal static partial class ReadmeExamples
     {
         var readme = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "README.md"));
         var blocks = readme.Split("```csharp").Skip(1).Select(text => text.Split("```")[0]).ToList();
+        var otherFixtures = blocks.First(block => block.Contains("<AgencyFixture>", StringComparison.Ordinal));
         var postgres = blocks.First(block => block.Contains(": PostgresFixture(", StringComparison.Ordinal));
 
-        await WriteAsync("FirstTests.cs", blocks[0]);
+        await WriteAsync("ConflictTests.cs", blocks[0]);
+        await WriteAsync("OtherFixtureTests.cs", otherFixtures);
         await WriteAsync("OrderTests.cs", $"using Armadillo.Testing.Postgres; using ExampleShop; using Xunit; {postgres}");
 
         // The example assumes these files.

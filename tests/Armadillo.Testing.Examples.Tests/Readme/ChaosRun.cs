@@ -11,7 +11,7 @@ public sealed class EtcdTests(EtcdCluster etcd) : IClassFixture<EtcdCluster>
     [Fact]
     public async Task Reads_are_linearizable()
     {
-        #region README.md
+        #region src/Armadillo.Testing.Chaos/README.md
         await Chaos.On(etcd.Topology)
             .With(Nemesis.Partition(Target.Leader), Nemesis.Kill(Target.Minority))
             .Run(Workload.Register(read: ReadAsync, write: WriteAsync), clients: 6)

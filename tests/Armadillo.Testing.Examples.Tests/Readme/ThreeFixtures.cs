@@ -12,14 +12,15 @@ public sealed class ConflictTests(TestDatabase db, IFailurePoints failurePoints)
     public async Task An_insert_fails_once_with_a_write_conflict()
     {
         await db.CreateCollectionAsync("orders");
-
         await failurePoints.SetAsync(Requests.Writing("orders"), ArangoErrors.WriteConflict.Once());
 
         await Assert.ThrowsAsync<ArangoRequestException>(() => db.InsertAsync("orders", new JsonObject()));
         await db.InsertAsync("orders", new JsonObject());
     }
 }
+#endregion
 
+#region README.md
 public sealed class CrashReportTests(ArangoServer server, ICrashReports crashes) : IClassFixture<SingleServerFixture>
 {
     [Fact]

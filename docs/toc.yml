@@ -64,8 +64,6 @@
       href: data/migration-folders.md
     - name: Set-up of a class
       href: data/class-set-up.md
-    - name: Inference
-      href: data/inference.md
     - name: Sharing
       href: data/sharing.md
     - name: Recording requests
@@ -117,10 +115,16 @@
   items:
     - name: Glossary
       href: reference/glossary.md
-    - name: Levels of defaults
+    - name: ArmadilloDefaults
       href: reference/defaults.md
     - name: Configuration
       href: reference/configuration.md
+    - name: Rules for sharing servers
+      href: reference/sharing-rules.md
+    - name: Rules for failure points
+      href: reference/failure-point-rules.md
+    - name: Rules for recordings
+      href: reference/recording-rules.md
     - name: Alternatives
       href: reference/alternatives.md
     - name: Troubleshooting
@@ -133,6 +137,8 @@
       href: reference/versions.md
     - name: Measurements
       href: reference/measurements.md
+    - name: Level 1
+      href: reference/level-1.md
     - name: Upgrading
       href: reference/upgrading.md
     - name: Changelog

@@ -25,6 +25,22 @@ public sealed class QueryCountTests(TestDatabase database) : IClassFixture<Recor
 }
 #endregion
 
+#region docs/data/recording-requests.md
+public sealed class ResultTests(TestDatabase database) : IClassFixture<RecordedShop>
+{
+    [Fact]
+    public async Task An_order_is_one_row_in_one_round_trip()
+    {
+        var (isPlaced, sent) = await database.RecordWithResultAsync(() => new Orders(database.DataSource).PlaceAsync("tea", 2));
+
+        Assert.True(isPlaced);
+        Assert.Equal(1, sent.Where(Requests.Writing("orders")).Sum(entry => entry.RowCount));
+        sent.ByRoundTrip().AssertExactly(1);
+        sent.AssertNothingLeftOpen();
+    }
+}
+#endregion
+
 public sealed class ShownTextTests(TestDatabase database) : IClassFixture<RecordedShop>
 {
     [Fact]

@@ -46,3 +46,39 @@ public sealed class PauseTests(TestDatabase database) : IClassFixture<ObservedSh
         Assert.Equal(2, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM orders"));
     }
 }
+
+public sealed class ActionTests(TestDatabase database) : IClassFixture<ObservedShop>
+{
+    [Fact]
+    public async Task A_point_during_an_action_ends_with_it()
+    {
+        #region docs/faults/failure-points.md
+        var orders = new Orders(database.DataSource);
+
+        await database.FailurePoints.SetDuringAsync(
+            Requests.Writing("orders"),
+            PostgresErrors.Deadlock.Once(),
+            () => Assert.ThrowsAsync<PostgresException>(() => orders.PlaceAsync("tea", 2)));
+        #endregion
+
+        Assert.True(await orders.PlaceAsync("tea", 2));
+    }
+
+    [Fact]
+    public async Task A_slow_statement_is_cancelled()
+    {
+        #region docs/faults/failure-points.md
+        await using var point = await database.FailurePoints.SetAsync(Requests.Writing("orders"), Fail.SlowStatement());
+        await using var insert = database.DataSource.CreateCommand("INSERT INTO orders (product) VALUES ('tea')");
+        using var cancellation = new CancellationTokenSource();
+        var running = insert.ExecuteNonQueryAsync(cancellation.Token);
+        await point.WaitForHitAsync();
+
+        await cancellation.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        #endregion
+
+        Assert.Equal(0, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM orders"));
+    }
+}

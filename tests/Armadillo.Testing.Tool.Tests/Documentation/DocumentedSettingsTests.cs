@@ -59,7 +59,7 @@ public sealed partial class DocumentedSettingsTests : IDisposable
     [Fact]
     public void Level_2_has_exactly_the_rows_of_its_page()
     {
-        var documented = Page.Read("docs/reference/defaults.md").Text.Split('\n')
+        var documented = Page.Read("docs/reference/level-1.md").Text.Split('\n')
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .Select(line => line.Replace("`", "", StringComparison.Ordinal).Split('|', StringSplitOptions.TrimEntries))
             .Select(cells => new LevelDefault(2, cells[1], cells[3]));

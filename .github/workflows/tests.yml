@@ -20,8 +20,50 @@ env:
   DOTNET_CLI_TELEMETRY_OPTOUT: true
 
 jobs:
+  # The other test jobs wait for this one, so that a simple mistake fails a pull request within minutes.
+  basic:
+    name: Basic tests and their coverage
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # The check of line width compares with an earlier commit.
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v6
+        with:
+          dotnet-version: 10.0.x
+      - uses: actions/cache@v6
+        with:
+          path: ~/.nuget/packages
+          key: nuget-basic-${{ hashFiles('Directory.Packages.props') }}
+      - run: ./test.sh --strict
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: basic-failure-bundles
+          path: "**/TestFailures"
+          if-no-files-found: ignore
+      # Instrumented code is slower and can miss a deadline, so only the run above decides whether the tests pass.
+      - name: Measure the coverage
+        continue-on-error: true
+        run: >-
+          dotnet test tests/Basic.slnf --no-build --collect "Code Coverage;Format=Cobertura"
+          --results-directory "$PWD/artifacts/coverage/results"
+      - name: Write the coverage report
+        run: |
+          dotnet tool install dotnet-reportgenerator-globaltool --version 5.6.0 --tool-path artifacts/tools
+          artifacts/tools/reportgenerator "-reports:artifacts/coverage/results/*/*.cobertura.xml" -targetdir:artifacts/coverage/report \
+            "-reporttypes:Html;Cobertura;MarkdownAssembliesSummary" "-filefilters:+$PWD/src/*;-*/obj/*"
+          cat artifacts/coverage/report/Summary.md >> "$GITHUB_STEP_SUMMARY"
+      - uses: actions/upload-artifact@v7
+        with:
+          name: coverage
+          path: artifacts/coverage/report
+
   linux:
     name: All tests on Linux
+    needs: [basic]
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     # test.sh installs Debian's packages and starts a container engine of its own, whose data cannot be on an overlay file system.
@@ -73,6 +115,7 @@ jobs:
 
   first-test:
     name: Tour and template on ${{ matrix.os }}
+    needs: [basic]
     strategy:
       fail-fast: false
       matrix:
@@ -100,6 +143,7 @@ jobs:
 
   arangod:
     name: ArangoDB kit on ${{ matrix.image }}
+    needs: [basic]
     strategy:
       fail-fast: false
       matrix:
@@ -126,6 +170,7 @@ jobs:
 
   conformance:
     name: Reset conformance on ${{ matrix.image }}
+    needs: [basic]
     strategy:
       fail-fast: false
       matrix:
@@ -159,6 +204,7 @@ jobs:
 
   sql-server:
     name: SQL Server recipe
+    needs: [basic]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

@@ -44,7 +44,7 @@ jobs:
           name: basic-failure-bundles
           path: "**/TestFailures"
           if-no-files-found: ignore
-      # Instrumented code is slower and can miss a deadline, so only the run above decides whether the tests pass.
+      # Instrumentation fails tests that inspect an assembly, and can make a server miss a deadline. So only the run above decides.
       - name: Measure the coverage
         continue-on-error: true
         run: >-

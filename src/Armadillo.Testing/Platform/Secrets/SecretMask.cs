@@ -34,6 +34,9 @@ internal sealed class SecretMask(string directory)
     /// <summary>Every spelling of every secret, the longest first, because one may contain another.</summary>
     private ImmutableList<string> _spellings = [];
 
+    /// <summary>Returns whether a text may have the beginning of a secret that was cut.</summary>
+    public static bool HasCutMark(string text) => Array.Exists(_cutMarks, mark => text.Contains(mark, StringComparison.Ordinal));
+
     /// <summary>Learns the secrets that an instance is given or offers.</summary>
     /// <param name="arguments">Its arguments.</param>
     /// <param name="namedValues">Its environment variables, and what it offers to others.</param>

@@ -6,12 +6,15 @@ namespace Armadillo.Testing.Secrets;
 /// <summary>Finds the values of secrets in what a server is given.</summary>
 internal static partial class SecretSources
 {
+    /// <summary>The shorter words of a private file are its keywords and names.</summary>
+    public const int MinWordLength = 16;
+
+    /// <summary>The characters between the words of a private file.</summary>
+    public const string WordSeparators = "\n\"' =:";
+
     private const int MaxFileLength = 4096;
 
-    /// <summary>The shorter words of a private file are its keywords and names.</summary>
-    private const int MinWordLength = 16;
-
-    private static readonly char[] _wordSeparators = ['\n', '"', '\'', ' ', '=', ':'];
+    private static readonly char[] _wordSeparators = WordSeparators.ToCharArray();
 
     /// <summary>The values of switches such as <c>ALLOW_EMPTY_PASSWORD</c>.</summary>
     private static readonly string[] _switchValues = ["true", "false", "none", "null"];

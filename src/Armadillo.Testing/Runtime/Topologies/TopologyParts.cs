@@ -27,6 +27,7 @@ internal sealed class TopologyParts : IDisposable
         Services = services;
         Deadlines = services.CreateDeadlines();
         Secrets = new SecretMask(Workspace.Directory);
+        LogMask = new LogMask(Secrets);
         Events = new EventLog(services.Time) { Secrets = Secrets };
         _logSubscription = Events.Subscribe(new EventLogger(Name, services.LoggerFactory).Write);
         Use = new TestUse(Name);
@@ -78,6 +79,8 @@ internal sealed class TopologyParts : IDisposable
 
     /// <summary>Hides passwords in any text that people get to see.</summary>
     public SecretMask Secrets { get; }
+
+    public LogMask LogMask { get; }
 
     public EventLog Events { get; }
 

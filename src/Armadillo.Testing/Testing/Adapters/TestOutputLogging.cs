@@ -32,8 +32,7 @@ public static class TestOutputLogging
     {
         ArgumentNullException.ThrowIfNull(logging);
         ArgumentNullException.ThrowIfNull(fixture);
-        logging.Services.AddSingleton<ILoggerProvider>(_ => new Provider(text =>
-            fixture.TestBed?.Reports.WriteToTests(fixture.TestBed?.Topology.Parts.Secrets.ApplyWithNewFiles(text) ?? "")));
+        logging.Services.AddSingleton<ILoggerProvider>(_ => new Provider(text => fixture.TestBed?.WriteApplicationLog(text)));
         return logging;
     }
 

@@ -144,6 +144,9 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Whether the running application has found the data of an earlier start, and so has skipped its seed.</summary>
     public bool HasRestartedApplication { get; private set; }
 
+    /// <summary>Writes a log message of an application to the tests that are using the topology.</summary>
+    public void WriteApplicationLog(string text) => reports.WriteToTests(Topology.Parts.LogMask.Apply(text, TestCount));
+
     public void NoteApplicationRestarted() => HasRestartedApplication = true;
 
     public void NoteFixtureData() => HasFixtureData = true;

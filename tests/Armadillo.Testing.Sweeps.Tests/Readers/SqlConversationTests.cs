@@ -1,4 +1,5 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Sweeps.Tests.Readers;
 
@@ -57,6 +58,27 @@ public sealed class SqlConversationTests
         var footprint = Read(sql, hasBackslashEscapes: false).Footprint!;
 
         Assert.Equal(writes, footprint.IsComplete ? string.Join(' ', footprint.Writes) : null);
+    }
+
+    [Fact]
+    public void A_repeated_text_is_read_in_its_own_transaction_and_with_the_details_that_are_needed_then()
+    {
+        const string Update = "UPDATE a SET x = 'one'";
+        var conversation = new SqlConversation(SqlDialect.DollarQuotes) { NeedsDetails = false };
+
+        var requests = Array.ConvertAll([Update, "BEGIN", Update, "COMMIT"], Send);
+        conversation.NeedsDetails = true;
+        var detailed = Send(Update);
+
+        Assert.Equal(["Write ! UPDATE a", "Session BEGIN", "Write UPDATE a", "Write ! COMMIT (UPDATE a)"], requests.Select(Describe));
+        Assert.Equal((Update, "a"), (detailed.Text, string.Join(' ', detailed.Footprint!.Writes)));
+        Assert.Equal(requests[0].Pattern, detailed.Pattern);
+
+        ProtocolRequest Send(string sql)
+        {
+            conversation.AddStatements(sql);
+            return conversation.EndRequest();
+        }
     }
 
     private static string Describe(ProtocolRequest request) => $"{request.Kind} {(request.MayHaveEffect ? "! " : "")}{request.Name}";

@@ -22,6 +22,7 @@ public sealed class SqlConversation(SqlDialect dialect)
 
     private readonly SqlEffectReader _effectReader = new(dialect);
     private readonly RecentValues<string> _recentTexts = new();
+    private readonly RecentStatements _statements = new(dialect, MaxTextLength);
 
     // The request that is being read.
     private readonly StringBuilder _text = new();
@@ -302,23 +303,6 @@ public sealed class SqlConversation(SqlDialect dialect)
     /// <summary>Returns a text on one line, with single spaces.</summary>
     internal static string JoinLines(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 
-    /// <summary>Lists of values count as one, because their lengths vary.</summary>
-    private static string GetPattern(List<string> tokens)
-    {
-        var pattern = new StringBuilder();
-        for (var index = 0; index < tokens.Count && pattern.Length < MaxTextLength; index++)
-        {
-            pattern.Append(tokens[index]).Append(' ');
-            while (tokens[index] == SqlTokens.Value && index + 2 < tokens.Count
-                && tokens[index + 1] == "," && tokens[index + 2] == SqlTokens.Value)
-            {
-                index += 2;
-            }
-        }
-
-        return pattern.ToString();
-    }
-
     private static void Append(StringBuilder builder, string text)
     {
         if (builder.Length < MaxTextLength)
@@ -340,17 +324,15 @@ public sealed class SqlConversation(SqlDialect dialect)
     /// <summary>Updates the request and the transaction with the statements of a text.</summary>
     private void Follow(string? sql, bool isTruncated, List<Range>? positions)
     {
-        foreach (var withStrings in SqlTokens.Split(sql ?? "", dialect, keepsStrings: ReadsFootprints, positions))
+        foreach (var (withStrings, tokens, statement, pattern) in _statements.Read(sql ?? "", keepsStrings: ReadsFootprints, positions))
         {
-            var tokens = ReadsFootprints ? withStrings.ConvertAll(SqlTokens.HideString) : withStrings;
-            var statement = SqlSummary.Of(tokens);
             AddEffects(withStrings);
             AddFootprint(statement, tokens);
             AddImplicitCommit(statement, tokens);
             Add(statement);
             _history.OnStatement(statement);
             _batch.ReturnsChangedRows |= statement.Operation == StatementOperation.Write && ReturnsChangedRows(tokens);
-            Append(_pattern, GetPattern(tokens));
+            Append(_pattern, pattern);
         }
 
         if (sql is null || isTruncated)

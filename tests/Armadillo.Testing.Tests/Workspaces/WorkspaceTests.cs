@@ -22,6 +22,24 @@ public sealed class WorkspaceTests : IDisposable
         Assert.All([directories.Data, directories.Temporary, directories.Log], d => Assert.True(Directory.Exists(d)));
     }
 
+    [Fact]
+    public void A_workspace_with_many_files_is_deleted_without_following_its_links()
+    {
+        var foreign = Directory.CreateDirectory(Path.Combine(_root, "foreign")).FullName;
+        File.WriteAllText(Path.Combine(foreign, "kept"), "");
+        var workspace = CreateRoot(Retention.DeleteWhenClean).Create("t");
+        var data = workspace.CreateInstanceDirectories("one").Data;
+        Enumerable.Range(0, 500).ToList().ForEach(number => File.WriteAllText(Path.Combine(data, $"{number}"), ""));
+        Directory.CreateSymbolicLink(Path.Combine(data, "directory"), foreign);
+        Directory.CreateSymbolicLink(Path.Combine(workspace.Directory, "instance"), foreign);
+        File.CreateSymbolicLink(Path.Combine(data, "file"), Path.Combine(foreign, "kept"));
+
+        workspace.DeleteUnlessKept();
+
+        Assert.False(Directory.Exists(workspace.Directory));
+        Assert.True(File.Exists(Path.Combine(foreign, "kept")));
+    }
+
     [Theory]
     [InlineData(Retention.DeleteWhenClean, false, true)]
     [InlineData(Retention.DeleteWhenClean, true, false)]

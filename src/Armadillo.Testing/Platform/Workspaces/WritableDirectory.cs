@@ -7,6 +7,8 @@ namespace Armadillo.Testing.Workspaces;
 internal static class WritableDirectory
 {
     private const UnixFileMode OwnerAccess = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const int DeletingThreads = 8;
+    private const int MinFilesForThreads = 200;
 
     /// <summary>Deletes a directory with everything in it. Symbolic links are deleted, not followed.</summary>
     public static void Delete(string directory)
@@ -38,12 +40,29 @@ internal static class WritableDirectory
     /// <summary>Deletes the directory of a topology. The owner file goes last, so that a later run can finish an interrupted deletion.</summary>
     public static void DeleteWorkspace(string directory)
     {
+        FileErrors.Ignore(() => DeleteInstanceFiles(directory));
         foreach (var instanceDirectory in Directory.EnumerateDirectories(directory).ToList())
         {
             Delete(instanceDirectory);
         }
 
         Delete(directory);
+    }
+
+    /// <summary>Deletes files on several threads, because each deletion may wait for the disk. It leaves links and failures.</summary>
+    private static void DeleteInstanceFiles(string directory)
+    {
+        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        var files = Directory.EnumerateFiles(directory, "*", options).Except(Directory.EnumerateFiles(directory)).ToList();
+        if (files.Count < MinFilesForThreads)
+        {
+            return;
+        }
+
+        var threads = files.Chunk((files.Count / DeletingThreads) + 1)
+            .Select(share => new Thread(() => Array.ForEach(share, file => FileErrors.Ignore(() => File.Delete(file))))).ToList();
+        threads.ForEach(thread => thread.UnsafeStart());
+        threads.ForEach(thread => thread.Join());
     }
 
     /// <summary>Windows deletes neither a file nor a directory with this attribute.</summary>

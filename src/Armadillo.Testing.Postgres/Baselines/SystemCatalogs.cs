@@ -32,14 +32,34 @@ internal sealed class SystemCatalogs
         SELECT id FROM temporary
         """;
 
+    /// <summary>
+    /// A transaction ID that is above those of <c>initdb</c>, and below those of all later changes; 0 if the IDs may wrap around.
+    /// </summary>
+    private const string HorizonQuery = """
+        SELECT coalesce(max(datfrozenxid::text::bigint), 0) FROM pg_database
+        WHERE datname = 'template0' AND pg_snapshot_xmax(pg_current_snapshot())::text::bigint < 2 ^ 31
+        """;
+
+    /// <summary>The catalogs that <c>initdb</c> fills with many rows, of which no maintenance command writes a new version.</summary>
+    private static readonly string[] _largeCatalogs =
+    [
+        "pg_aggregate", "pg_amop", "pg_amproc", "pg_attribute", "pg_collation", "pg_description", "pg_operator", "pg_proc", "pg_rewrite",
+        "pg_type",
+    ];
+
     private readonly List<Catalog> _catalogs;
+    private readonly long _horizon;
 
-    private SystemCatalogs(List<Catalog> catalogs) => _catalogs = catalogs;
+    private SystemCatalogs(List<Catalog> catalogs, long horizon) => (_catalogs, _horizon) = (catalogs, horizon);
 
-    public static async Task<SystemCatalogs> ListAsync(SuperuserClient client, CancellationToken cancellationToken) =>
-        new(await client.QueryAsync(
+    public static async Task<SystemCatalogs> ListAsync(SuperuserClient client, CancellationToken cancellationToken)
+    {
+        var catalogs = await client.QueryAsync(
             ColumnQuery, row => new Catalog(row.GetString(0), row.GetBoolean(1), row.GetString(2), row.GetString(3)), cancellationToken)
-            .ConfigureAwait(false));
+            .ConfigureAwait(false);
+        var horizon = await client.QueryAsync(HorizonQuery, row => row.GetInt64(0), cancellationToken).ConfigureAwait(false);
+        return new SystemCatalogs(catalogs, horizon[0]);
+    }
 
     /// <summary>Returns the names of the catalogs whose checksums differ from those of the baseline; null when none does.</summary>
     public static string? FindChanged(Dictionary<string, string> baseline, Dictionary<string, string> current) =>
@@ -93,12 +113,16 @@ internal sealed class SystemCatalogs
 
     private static KeyValuePair<string, string> Read(NpgsqlDataReader row) => new(row.GetString(0), row.GetString(1));
 
-    private static string BuildQuery(IEnumerable<Catalog> catalogs, string ignoredObjects) =>
+    private string BuildQuery(IEnumerable<Catalog> catalogs, string ignoredObjects) =>
         $"WITH ignored AS MATERIALIZED (SELECT ARRAY({ignoredObjects}) AS ids) " + string.Join(" UNION ALL ", catalogs.Select(catalog =>
             $"""
-            SELECT '{catalog.Name}', concat(count(*), ' ', sum(hashtextextended(concat({catalog.Columns}) COLLATE "C", 0)))
+            SELECT '{catalog.Name}', concat(count(*), ' ', sum(hashtextextended(concat({catalog.Columns}) COLLATE "C", 0)){SkipOldRows(catalog)})
             FROM pg_catalog.{catalog.Name} WHERE NOT ARRAY[{catalog.IdColumns}]::oid[] && (SELECT ids FROM ignored)
             """));
+
+    /// <summary>Counting the rows below the horizon is enough: they can disappear, and an update writes a newer row.</summary>
+    private string SkipOldRows(Catalog catalog) =>
+        _largeCatalogs.Contains(catalog.Name) ? $" FILTER (WHERE xmin::text::bigint >= {_horizon})" : "";
 
     private sealed record Catalog(string Name, bool IsShared, string Columns, string IdColumns);
 }

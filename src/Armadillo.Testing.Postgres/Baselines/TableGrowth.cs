@@ -13,7 +13,7 @@ internal sealed class TableGrowth
     private const string LimitQuery = """
         SELECT oid, CASE WHEN size <= page THEN page ELSE 4 * size END, 4 * pg_total_relation_size(oid) + 8 * 1024 * 1024
         FROM pg_class, pg_relation_size(oid) size, CAST(current_setting('block_size') AS bigint) page
-        WHERE relkind = 'r' AND relpersistence <> 't'
+        WHERE relkind = 'r' AND relpersistence <> 't' AND relnamespace <> 'pg_catalog'::regnamespace
         """;
 
     private Dictionary<uint, (long Rows, long Total)> _limits = [];

@@ -127,7 +127,7 @@ internal sealed class WalReader
         // An update names the old and the new block. Most records of a large write name the same blocks as the one before.
         var changes = await _client.QueryAsync(
             $"""
-            SELECT database::oid, file::oid, xid, array_agg(DISTINCT block::oid),
+            SELECT database::oid, file::oid, xid, string_agg(DISTINCT block::text, ' '),
                 coalesce(pg_xact_status(xid::text::xid8) = 'in progress', false)
             FROM (
                 SELECT ids[1]::bigint, ids[2]::bigint, xid::bigint, ids[3]::bigint
@@ -140,7 +140,7 @@ internal sealed class WalReader
             """,
             [_position, end],
             row => (
-                Change: new Change(row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1), row.GetInt64(2), row.GetFieldValue<uint[]>(3)),
+                Change: new Change(row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1), row.GetInt64(2), ReadBlocks(row.GetString(3))),
                 IsOpen: row.GetBoolean(4)),
             cancellationToken).ConfigureAwait(false);
         _position = end;
@@ -162,6 +162,10 @@ internal sealed class WalReader
             }
         }
     }
+
+    /// <summary>The query returns no array, because the first one in a process costs Npgsql a tenth of a second.</summary>
+    private static uint[] ReadBlocks(string numbers) =>
+        Array.ConvertAll(numbers.Split(' '), number => uint.Parse(number, CultureInfo.InvariantCulture));
 
     private void AddBlocks(Change change)
     {

@@ -85,6 +85,7 @@ internal static class ApplicationThreads
             _thisThread ??= AddThread();
             _thisThread.HasStartedHost = false;
             _thisThread.Host = host;
+            host?.CountResumption();
         }
         catch (Exception e)
         {

@@ -5,7 +5,7 @@ using Armadillo.Testing.Postgres;
 namespace Armadillo.Benchmarks;
 
 /// <summary>
-/// Time of <c>dotnet test</c> for six common shapes of a suite, against the same tests with Testcontainers and Respawn, and against the
+/// Time of <c>dotnet test</c> for ten common shapes of a suite, against the same tests with Testcontainers and Respawn, and against the
 /// limit. Needs the engine of scripts/container-engine.sh, and the root of the repository as working directory.
 /// </summary>
 internal sealed class SuiteShapes(string limitServer)
@@ -18,7 +18,11 @@ internal sealed class SuiteShapes(string limitServer)
     private const string Waiting = "WaitingTests";
 
     private static readonly string[] _sides = ["Armadillo", "Testcontainers", "Limit"];
-    private static readonly string[] _shapes = ["FactoryPerTest", "ServerPerClass", "OneFactory", "SeededTables", "SharedData", Waiting];
+    private static readonly string[] _shapes =
+    [
+        "OneTest", "ManyQueries", "ManyTests", "OneApplication", "ManyClasses", "ServerPerClass", "SeededTables", "SharedData",
+        "FactoryPerTest", Waiting,
+    ];
 
     public static Task RunAsync() => RunAsync([]);
 
@@ -94,7 +98,7 @@ internal sealed class SuiteShapes(string limitServer)
 
     private Task<TimeSpan> TestAsync(string side, string shape)
     {
-        string[] settings = shape == Waiting ? ["-e", "ARMADILLO_TESTS__POOL_SIZE=8", "--", "xUnit.MaxParallelThreads=8"] : [];
+        string[] settings = shape == Waiting ? ["--", "xUnit.MaxParallelThreads=8"] : [];
         return RunDotnetAsync(["test", $"{Project}/bin/{side}/Tests.dll", "--filter", shape, .. settings]);
     }
 

@@ -26,6 +26,18 @@ app.MapPost("/orders", async (ShopContext shop) =>
     var countries = await shop.Database.SqlQueryRaw<int>("""SELECT count(*)::int AS "Value" FROM countries""").SingleAsync();
     return $"{orders} order, {countries} countries";
 });
+app.MapGet("/countries", async (int times, ShopContext shop) =>
+{
+    var total = 0;
+    for (var number = 0; number < times; number++)
+    {
+        var code = $"X{number}";
+        total += await shop.Database.SqlQuery<int>($"""SELECT count(*)::int AS "Value" FROM countries WHERE code <> {code}""")
+            .SingleAsync();
+    }
+
+    return total;
+});
 app.MapPost("/products/{id}/sales", async (int id, ShopContext shop) =>
 {
     await shop.Database.ExecuteSqlAsync($"UPDATE products SET stock = stock - 1 WHERE id = {id}; INSERT INTO t1 (name) VALUES ('sale')");

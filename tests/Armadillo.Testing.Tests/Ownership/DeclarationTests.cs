@@ -38,6 +38,24 @@ public sealed class DeclarationTests
         }
     }
 
+    [Theory]
+    [InlineData(InferenceMode.Off)]
+    [InlineData(InferenceMode.On)]
+    public async Task Any_test_may_use_a_fixture_with_shared_data_that_another_test_has_started(InferenceMode mode)
+    {
+        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun(mode));
+        await using var container = tests.Create(() => new Library { TestsShareData = true });
+
+        await tests.RunAsync(async () =>
+        {
+            await container.StartAsync();
+            await container.AddAsync("plays");
+        });
+
+        await tests.RunAsync(() => container.AddAsync("poems"));
+        await tests.RunAsync(() => container.ExpectAsync("plays", "poems"));
+    }
+
     [Fact]
     public async Task OnceAsync_overrules_the_guess_that_a_fixture_is_private_to_the_class_that_has_created_it()
     {

@@ -11,6 +11,12 @@ internal sealed class FixtureDeclarations(FixtureDefinition definition, FixtureH
     /// <summary>The run of the fixture, or that of the calling code if the fixture was created before it.</summary>
     public AssemblyRun? Run => host.AssemblyRun ?? AssemblyRun.Current ?? SetUpScope.Current?.Run;
 
+    /// <summary>
+    /// Whether code has started the fixture, and its tests share their data. No test can then miss a reset, so any test may use the
+    /// fixture, as it would use a container that a <see cref="Lazy{T}"/> has started.
+    /// </summary>
+    private bool IsOpenToAll => !Owners.IsSupplied && host.TestBed is { SharesData: true };
+
     /// <summary>Makes the calling test or set-up an owner.</summary>
     /// <returns>False when the caller is neither.</returns>
     public bool TryAddCaller()
@@ -35,7 +41,12 @@ internal sealed class FixtureDeclarations(FixtureDefinition definition, FixtureH
     /// <exception cref="InvalidOperationException">The calling code must declare the fixture; the message has the line.</exception>
     public void ThrowIfUndeclared()
     {
-        if (!Owners.IncludesRun && !host.IsCallerPreparing && Run is { RequiresDeclarations: true } run && FindStranger(run) is { } user)
+        if (Owners.IncludesRun || IsOpenToAll || host.IsCallerPreparing)
+        {
+            return;
+        }
+
+        if (Run is { RequiresDeclarations: true } run && FindStranger(run) is { } user)
         {
             throw DeclarationAdvice.RefuseUndeclared(definition.Name, user);
         }

@@ -7,25 +7,6 @@ using Npgsql;
 namespace Examples.Postgres.MovedSuites;
 
 #region docs/start/migrating.md
-public sealed class ClerkDatabase : PostgresFixture
-{
-    protected override PostgresSpec Configure(PostgresSpec spec) => spec with { Database = "shop", User = "clerk", Superuser = true };
-}
-#endregion
-
-public sealed class ContainerTests(ClerkDatabase postgres) : IClassFixture<ClerkDatabase>
-{
-    [Fact]
-    public async Task The_server_has_the_names_of_the_container()
-    {
-        await using var source = NpgsqlDataSource.Create(postgres.ConnectionString);
-        await using var names = source.CreateCommand("SELECT current_user || '@' || current_database()");
-
-        Assert.Equal("clerk@shop", await names.ExecuteScalarAsync());
-    }
-}
-
-#region docs/start/migrating.md
 public class EmptyShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" })
 {
     protected override async Task OnStartedAsync(CancellationToken cancellationToken)

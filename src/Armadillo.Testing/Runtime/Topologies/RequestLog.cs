@@ -33,7 +33,7 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
         _listener = new ActivityListener
         {
             ShouldListenTo = source => source.Name is "Npgsql",
-            Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
+            Sample = (ref _) => LibraryWork.IsPolling ? ActivitySamplingResult.None : ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = Add,
         };
         HookBoundary.Listen("add a request to its log", _listener);

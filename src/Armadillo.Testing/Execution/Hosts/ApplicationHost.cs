@@ -12,14 +12,6 @@ namespace Armadillo.Testing.Hosts;
 /// <summary>An application in the test process: a generic host, such as that of a <c>WebApplicationFactory</c>.</summary>
 internal sealed partial class ApplicationHost
 {
-    /// <summary>These have finished their work when the start ends. Only a publisher of health checks runs later, by a timer.</summary>
-    private static readonly string[] _hostedServicesOfFramework =
-    [
-        "Microsoft.AspNetCore.Hosting.GenericWebHostService",
-        "Microsoft.AspNetCore.DataProtection.Internal.DataProtectionHostedService",
-        "Microsoft.Extensions.Diagnostics.HealthChecks.HealthCheckPublisherHostedService",
-    ];
-
     /// <summary>Weak, because a host that is built and dropped never reports its end.</summary>
     private readonly WeakReference<IHost> _host;
     private readonly CancellationToken _started;
@@ -31,7 +23,6 @@ internal sealed partial class ApplicationHost
     /// <summary>The topologies whose addresses were read while it was being built, or by its own code.</summary>
     private ImmutableHashSet<object> _topologies;
     private int _requestCount;
-    private int _resumptionCount;
 
     public ApplicationHost(IHost host, ImmutableHashSet<object> topologies)
     {
@@ -65,16 +56,7 @@ internal sealed partial class ApplicationHost
     /// <summary>Whether it is known to use a topology of any fixture through the fixture's own members.</summary>
     public bool HasKnownTopology => !_topologies.IsEmpty;
 
-    /// <summary>How often a thread has turned to its code, as for a timer or the continuation of a task.</summary>
-    public int ResumptionCount => Volatile.Read(ref _resumptionCount);
-
     public void CountRequest() => Interlocked.Increment(ref _requestCount);
-
-    public void CountResumption() => Interlocked.Increment(ref _resumptionCount);
-
-    /// <summary>Returns whether it has hosted services besides those of ASP.NET Core. Ask only after the start: it resolves them.</summary>
-    public bool HasOwnHostedServices() => FindService<IEnumerable<IHostedService>>() is not { } services
-        || services.Any(service => !_hostedServicesOfFramework.Contains(service.GetType().FullName));
 
     /// <summary>Returns the work of the background services that are running. Ask only after the start: it resolves them.</summary>
     public IEnumerable<Task> FindBackgroundWork()

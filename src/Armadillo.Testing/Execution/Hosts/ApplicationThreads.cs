@@ -85,7 +85,6 @@ internal static class ApplicationThreads
             _thisThread ??= AddThread();
             _thisThread.HasStartedHost = false;
             _thisThread.Host = host;
-            host?.CountResumption();
         }
         catch (Exception e)
         {

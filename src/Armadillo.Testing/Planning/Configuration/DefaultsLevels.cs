@@ -54,7 +54,6 @@ public static class DefaultsLevels
         .AddArmadilloDefault(level: 2, "Tests:KeepWorkersFree", "true")
         .AddArmadilloDefault(level: 2, "Tests:MaxIdleTopologies", "8")
         .AddArmadilloDefault(level: 2, "Tests:PoolSize", "16")
-        .AddArmadilloDefault(level: 2, "Tests:SkipQuietPeriodOnRestart", "true")
         .AddArmadilloDefault(level: 2, "Tests:StrictRecordings", "true");
 }
 

@@ -142,13 +142,6 @@ public sealed class TestOptions
     public bool FreeKestrelPort { get; set; }
 
     /// <summary>
-    /// Whether a <c>WebFixture</c> that takes over the servers of another skips the <see cref="QuietPeriod"/> after its application has
-    /// started. It does so only if the application has no hosted service, and has done nothing during that period after an earlier start
-    /// on the same data. Default: false; true at level 2.
-    /// </summary>
-    public bool SkipQuietPeriodOnRestart { get; set; }
-
-    /// <summary>
     /// Whether a test with exclusive access waits until the servers have finished their background work, for example until a cluster moves
     /// no shard and all replicas are in sync. Default: false.
     /// </summary>

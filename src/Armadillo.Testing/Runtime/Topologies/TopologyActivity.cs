@@ -144,11 +144,7 @@ internal sealed class TopologyActivity(Topology topology)
 
     /// <summary>Waits before the baseline is captured, and learns the heartbeats that all later waits ignore.</summary>
     /// <returns>What the output of the test should say.</returns>
-    public async Task<List<string>> WaitForBaselineAsync(CancellationToken cancellationToken) =>
-        (await WatchUntilBaselineAsync(cancellationToken).ConfigureAwait(false)).Lines;
-
-    /// <summary>Does the same, and also returns whether anything has moved.</summary>
-    public async Task<(List<string> Lines, bool HasMoved)> WatchUntilBaselineAsync(CancellationToken cancellationToken)
+    public async Task<List<string>> WaitForBaselineAsync(CancellationToken cancellationToken)
     {
         var result = await WatchStartupAsync(cancellationToken).ConfigureAwait(false);
         IsNeverIdle |= result.Verdict != IdleVerdict.Idle;
@@ -160,7 +156,7 @@ internal sealed class TopologyActivity(Topology topology)
             lines.Add($"note: the library's waits for an idle system ignore what has kept repeating since the start: {names}");
         }
 
-        return (lines, result.Moves.Count > 0);
+        return lines;
     }
 
     private static string FormatSeconds(TimeSpan duration) => duration.TotalSeconds.ToString("0.### s", CultureInfo.InvariantCulture);

@@ -329,7 +329,6 @@ internal sealed class LinkConnection : ITapOwner
             return;
         }
 
-        _loop.ReceiveCount++;
         var data = _loop.Buffer.AsSpan(0, error == SocketError.Success ? count : 0);
         if (data.IsEmpty)
         {

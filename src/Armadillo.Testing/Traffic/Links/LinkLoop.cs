@@ -43,9 +43,6 @@ internal sealed class LinkLoop : IDisposable
     /// <summary>Receives the data of every connection in turn.</summary>
     public byte[] Buffer { get; } = new byte[BufferSize];
 
-    /// <summary>How often its connections have received data. Only the thread that serves it may use this.</summary>
-    public long ReceiveCount { get; set; }
-
     /// <summary>Whether it has run its last command. Only the thread that serves it may ask.</summary>
     public bool HasEnded { get; private set; }
 

@@ -52,9 +52,6 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     /// <summary>Whether it has closed.</summary>
     public bool IsClosed => _shutdown.IsCancellationRequested;
 
-    /// <summary>How often its connections have received data; null unless it listens.</summary>
-    public long? ReceiveCount => _loop is { } loop ? loop.Invoke<long?>(() => loop.ReceiveCount) : null;
-
     /// <summary>Number of open connections.</summary>
     public int ConnectionCount => _loop?.Invoke(() => _connections.Count) ?? 0;
 

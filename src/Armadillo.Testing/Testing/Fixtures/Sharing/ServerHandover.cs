@@ -115,7 +115,7 @@ internal sealed class ServerHandover(AssemblyRun run, FixturePlan plan, PooledTe
     /// <summary>Returns whether the application that has just started again has left the data as it was.</summary>
     public async Task<bool> IsUnchangedAsync(CancellationToken cancellationToken)
     {
-        SetUpData.Of(TestBed).AddNotes(await member.RestartWait.RunAsync(TestBed, cancellationToken).ConfigureAwait(false));
+        SetUpData.Of(TestBed).AddNotes(await Topology.Activity.WaitForBaselineAsync(cancellationToken).ConfigureAwait(false));
         foreach (var server in Baseline.Servers)
         {
             server.BeginCapture();

@@ -12,8 +12,6 @@ internal sealed class PooledTestBed(TestBed testBed, FixtureIdentity identity) :
     /// <summary>The configuration of the application that has written the startup data.</summary>
     public IReadOnlyCollection<(string Key, string? Value)> Configuration { get; set; } = [];
 
-    public RestartWait RestartWait { get; } = new();
-
     public override bool IsEqualTo(IPoolMember other) => other is PooledTestBed pooled && identity.IsInPoolOf(pooled.Identity);
 
     public override Task StartAsync(bool isCopy, CancellationToken cancellationToken) =>

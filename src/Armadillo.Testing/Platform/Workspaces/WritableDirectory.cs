@@ -60,9 +60,22 @@ internal static class WritableDirectory
         }
 
         var threads = files.Chunk((files.Count / DeletingThreads) + 1)
-            .Select(share => new Thread(() => Array.ForEach(share, file => FileErrors.Ignore(() => File.Delete(file))))).ToList();
-        threads.ForEach(thread => thread.UnsafeStart());
-        threads.ForEach(thread => thread.Join());
+            .Select(share => new Thread(() => Array.ForEach(share, file => FileErrors.Ignore(() => File.Delete(file)))));
+        threads.TakeWhile(TryStart).ToList().ForEach(thread => thread.Join());
+    }
+
+    private static bool TryStart(Thread thread)
+    {
+        try
+        {
+            thread.UnsafeStart();
+            return true;
+        }
+        catch (OutOfMemoryException)
+        {
+            // The process has reached its limit of threads.
+            return false;
+        }
     }
 
     /// <summary>Windows deletes neither a file nor a directory with this attribute.</summary>

@@ -15,6 +15,7 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     private readonly ConcurrentQueue<ServerRequest> _requests = [];
     private ActivityListener? _listener;
     private IDisposable? _httpWatch;
+    private volatile AddressMatch? _lastMatch;
     private long _count;
 
     /// <summary>The requests, in the order in which they completed.</summary>
@@ -96,13 +97,32 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
         }
     }
 
-    private Instance? FindInstance(string host, int port) => instances.FirstOrDefault(instance =>
+    /// <summary>Remembers the last match, because it runs for each query.</summary>
+    private Instance? FindInstance(string host, int port)
+    {
+        if (_lastMatch is { } last && last.Host == host && last.Port == port && instances.Contains(last.Instance))
+        {
+            return last.Instance;
+        }
+
+        var instance = SearchInstances(host, port);
+        if (instance is not null)
+        {
+            _lastMatch = new AddressMatch(host, port, instance);
+        }
+
+        return instance;
+    }
+
+    private Instance? SearchInstances(string host, int port) => instances.FirstOrDefault(instance =>
         instance.Endpoint is { } endpoint
         && (endpoint.Port == port
             || instance.Plan.Allocation.Ports.Concat(instance.Plan.Allocation.ClientPorts).Any(own => own.Value == port))
         && (endpoint.Host == host || (endpoint.IsLoopback && IsLoopback(host))));
 
     private static bool IsLoopback(string host) => host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
+
+    private sealed record AddressMatch(string Host, int Port, Instance Instance);
 }
 
 /// <summary>One request.</summary>

@@ -116,7 +116,8 @@ internal sealed class SystemCatalogs
     private string BuildQuery(IEnumerable<Catalog> catalogs, string ignoredObjects) =>
         $"WITH ignored AS MATERIALIZED (SELECT ARRAY({ignoredObjects}) AS ids) " + string.Join(" UNION ALL ", catalogs.Select(catalog =>
             $"""
-            SELECT '{catalog.Name}', concat(count(*), ' ', sum(hashtextextended(concat({catalog.Columns}) COLLATE "C", 0)){SkipOldRows(catalog)})
+            SELECT '{catalog.Name}', concat(
+                count(*), ' ', sum(hashtextextended(concat({catalog.Columns}) COLLATE "C", 0)){SkipOldRows(catalog)})
             FROM pg_catalog.{catalog.Name} WHERE NOT ARRAY[{catalog.IdColumns}]::oid[] && (SELECT ids FROM ignored)
             """));
 

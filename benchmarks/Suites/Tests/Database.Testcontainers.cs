@@ -9,8 +9,8 @@ namespace Armadillo.Benchmarks.Suites;
 /// <summary>The fixture before the move.</summary>
 public sealed class Database : IAsyncLifetime
 {
-    /// <summary>The private engine has no default network.</summary>
-    private static readonly INetwork _network = new NetworkBuilder().Build();
+    /// <summary>The private engine has no default network. All runs use one, because no reaper deletes it.</summary>
+    private static readonly INetwork _network = new NetworkBuilder().WithName("armadillo-suite-shapes").WithReuse(true).Build();
 
     private readonly PostgreSqlContainer _postgres = new PostgreSqlBuilder("postgres:17").WithNetwork(_network).Build();
     private readonly DataKind _kind;

@@ -55,6 +55,6 @@ public sealed class TestDatabaseTests(Shop shop, TestDatabase database) : IClass
 
         Assert.DoesNotContain(system.Topology.Parts.Requests.Requests, request => IsPoll(request.Text));
 
-        static bool IsPoll(string statement) => statement.Contains("pg_snapshot_xmax", StringComparison.Ordinal);
+        static bool IsPoll(string statement) => statement.Contains("pg_snapshot_xip", StringComparison.Ordinal);
     }
 }

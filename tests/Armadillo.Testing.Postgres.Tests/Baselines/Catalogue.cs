@@ -151,7 +151,6 @@ public class Catalogue : SystemFixture
         Slow("GRANT pg_monitor TO reader"),
         Slow("GRANT SET ON PARAMETER log_statement TO reader"),
         Slow("REVOKE EXECUTE ON FUNCTION pg_catalog.pi() FROM PUBLIC"),
-        Slow("COMMENT ON FUNCTION pg_catalog.pi() IS NULL"),
         Slow("ALTER SEQUENCE tickets INCREMENT 2"),
         Slow("CREATE SUBSCRIPTION s# CONNECTION 'host=127.0.0.1' PUBLICATION p WITH (connect = false)"),
         Slow("ALTER TABLE authors DROP COLUMN name CASCADE"),

@@ -55,8 +55,9 @@ internal sealed class PostgresProbe(PostgresServer server) : ActivityProbe
     private async Task<WrittenBlocks> StartAsync(CancellationToken cancellationToken)
     {
         (_endedTransactionCount, _firstTransaction, var position) = (await server.SuperuserClient.QueryAsync(
-            StartQuery, row => (row.GetInt64(0), unchecked((uint)row.GetInt64(1)), row.GetValue(2) as string), cancellationToken)
-            .ConfigureAwait(false))[0];
+            StartQuery,
+            row => (row.GetInt64(0), unchecked((uint)row.GetInt64(1)), row.IsDBNull(2) ? null : row.GetString(2)),
+            cancellationToken).ConfigureAwait(false))[0];
 
         // Reading the log needs an extension, which may not be created on an existing server.
         return new WrittenBlocks(server.SuperuserClient, server.Instance.Plan.Lease is null ? position : null);

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Reflection;
 using Armadillo.Testing.Adapters;
 
 namespace Armadillo.Testing.Ownership;
@@ -7,8 +5,6 @@ namespace Armadillo.Testing.Ownership;
 /// <summary>Finds and starts the fixtures of each test of a run, and ends the set-up of its class.</summary>
 internal sealed class TestFixtureStarter(AssemblyRun run)
 {
-    private readonly ConcurrentDictionary<Assembly, IReadOnlyCollection<Type>> _assemblyFixtureTypes = [];
-
     public async Task<TestFixtures> StartAsync(Type testClass, IReadOnlyList<object?> arguments, SetUpScope? setUp)
     {
         await StartAssemblyFixturesAsync(testClass).ConfigureAwait(false);
@@ -31,8 +27,7 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
     /// <summary>
     /// Starts the fixtures that the framework has created for the whole assembly. A test that does not ask for one may still depend on it.
     /// </summary>
-    private Task StartAssemblyFixturesAsync(Type testClass) => Task.WhenAll(_assemblyFixtureTypes
-        .GetOrAdd(testClass.Assembly, static (_, type) => TestClasses.GetFixturesDeclaredByAssembly(type), testClass)
+    private Task StartAssemblyFixturesAsync(Type testClass) => Task.WhenAll(TestClasses.GetFixturesDeclaredByAssembly(testClass)
         .Select(type => run.Fixtures.FirstOrDefault(fixture => fixture.GetType() == type)?.StartForAssemblyAsync() ?? Task.CompletedTask));
 
     /// <summary>Starts the fixtures of the test class: those that the framework has created, and those that it does not know.</summary>

@@ -167,6 +167,34 @@ public sealed class SharedDataTests : IAsyncLifetime
         Directory.Delete(root, recursive: true);
     }
 
+    [Fact]
+    public async Task A_test_that_misses_a_table_after_a_crash_is_told_about_that_crash()
+    {
+        var root = Directory.CreateTempSubdirectory("armadillo-shared-data-").FullName;
+        await using (var tests = new TestSeries<ShellFixture>(() => new(root, Shells.Shell("server", "exec sleep 1000"))
+        {
+            TestsShareData = true,
+            Options = options => (options.BundleDirectory, options.AfterCrash) = (root, CrashBehavior.FreshTopology),
+        }))
+        {
+            Assert.DoesNotContain("hint:", await tests.RunFailingAsync(MissTable), StringComparison.Ordinal);
+            await tests.TryRunFailingAsync(() =>
+            {
+                var topology = tests.Fixture.Topology;
+                using var process = Process.GetProcessById(topology["server"].ProcessId!.Value);
+                process.Kill();
+                return topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token));
+            });
+
+            Assert.Matches(@"hint: orders is missing .*\(during test 2: server ", await tests.RunFailingAsync(MissTable));
+            Assert.DoesNotContain("hint:", await tests.RunFailingAsync(() => throw new FormatException()), StringComparison.Ordinal);
+        }
+
+        Directory.Delete(root, recursive: true);
+
+        static Task MissTable() => throw new InvalidOperationException("42P01: relation \"orders\" does not exist");
+    }
+
     private static async Task EndAsync(TestScope scope) => Assert.Empty(await scope.EndAsync(TestOutcome.Passed, null));
 
     private Task<TestScope> BeginAsync<TClass>() =>

@@ -46,6 +46,11 @@ internal sealed record Hint(HintKind Kind, string Text)
 
     public static Hint LostObject(string name, string loss) => new(HintKind.LostObject, $"an earlier reset has removed {name}. {loss}");
 
+    public static Hint LostSharedData(string name, string reason) => new(
+        HintKind.LostObject,
+        $"{name} is missing on servers that have replaced the first ones ({reason}). Fresh servers have only the spec's Migrations and "
+        + "what OnStartedAsync writes, so create it there.");
+
     public static Hint RowOrder(string table, string server) => new(
         HintKind.RowOrder,
         $"the order of the rows in {table} on {server} has changed in earlier tests, and this test has read them without a unique "

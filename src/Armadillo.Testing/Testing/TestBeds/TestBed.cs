@@ -111,6 +111,9 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Whether the next test needs a fresh topology, so that restoring this one would be in vain.</summary>
     public bool NeedsReplacement => _replacementReason is not null;
 
+    /// <summary>The crash or change after which this topology has replaced the previous one; null when there was none.</summary>
+    public string? ReplacedBecause { get; private set; }
+
     /// <summary>Whether a fixture overrides <c>OnStartedAsync</c>, and so may have put something into the servers.</summary>
     public bool HasFixtureData { get; private set; }
 
@@ -448,6 +451,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     {
         RecordUnreportedCrash();
         var wasUsable = UnusableReason is null;
+        ReplacedBecause = UnusableReason ?? _replacementReason;
         var stop = await StopAsync().ConfigureAwait(false);
         if (wasUsable)
         {

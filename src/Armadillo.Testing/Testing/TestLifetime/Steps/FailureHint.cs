@@ -54,6 +54,7 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
             ?? lease.EndedConnections.Explain(evidence)
             ?? await FindUnpreparedResourceAsync(evidence).ConfigureAwait(false)
             ?? lease.SetUps?.Explain(lease, evidence)
+            ?? FindLostSharedData(evidence)
             ?? lease.Baseline?.Reset.Explain(evidence)
             ?? lease.Baseline?.Startup.Explain(evidence)
             ?? await FindUnsortedQueryAsync(evidence).ConfigureAwait(false)
@@ -109,6 +110,11 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
 
         return null;
     }
+
+    private Hint? FindLostSharedData(HintEvidence evidence) =>
+        lease is { SharesData: true, IsIsolated: false, TestBed.ReplacedBecause: { } reason } && evidence.MissingObject is { } name
+            ? Hint.LostSharedData(name, reason)
+            : null;
 
     private async Task<Hint?> FindUnsortedQueryAsync(HintEvidence evidence)
     {

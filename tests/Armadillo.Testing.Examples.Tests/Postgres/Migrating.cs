@@ -52,7 +52,7 @@ public sealed class ShopHost() : WebFixture<Program>(new PostgresSpec { Name = "
 #endregion
 
 #region docs/start/migrating.md
-// Before: NewShopTests(WebApplicationFactory<Program> factory, OrderDatabase database), with an IClassFixture for each
+// Before: two parameters, the factory and the database, with an IClassFixture for each
 public sealed class NewShopTests(ShopHost factory) : IClassFixture<ShopHost>
 {
     // Before: factory.WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Shop", ...)).CreateClient()

@@ -186,7 +186,7 @@ public sealed class SharedDataTests : IAsyncLifetime
                 return topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token));
             });
 
-            Assert.Matches(@"hint: orders is missing .*\(during test 2: server ", await tests.RunFailingAsync(MissTable));
+            Assert.Matches("hint: orders is missing .* replaced: server .* crashed", await tests.RunFailingAsync(MissTable));
             Assert.DoesNotContain("hint:", await tests.RunFailingAsync(() => throw new FormatException()), StringComparison.Ordinal);
         }
 

@@ -48,8 +48,8 @@ internal sealed record Hint(HintKind Kind, string Text)
 
     public static Hint LostSharedData(string name, string reason) => new(
         HintKind.LostObject,
-        $"{name} is missing on servers that have replaced the first ones ({reason}). Fresh servers have only the spec's Migrations and "
-        + "what OnStartedAsync writes, so create it there.");
+        $"{name} is missing on fresh servers, which have only the spec's Migrations and what OnStartedAsync writes. Create it there. "
+        + $"Why the previous servers were replaced: {reason}");
 
     public static Hint RowOrder(string table, string server) => new(
         HintKind.RowOrder,

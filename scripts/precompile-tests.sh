@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Replaces the assemblies that many test projects share with ReadyToRun images. Each of the hundreds of test processes would otherwise
-# compile the same methods again. The next build restores the portable assemblies. Does nothing where the compiler is not available.
-# Usage: scripts/precompile-tests.sh [CONFIGURATION]
+# compile the same methods again. The library's own images are those of its packages, so pack first. The next build restores the portable
+# assemblies. Does nothing where the compiler is not available.
+# Usage: scripts/precompile-tests.sh
 set -euo pipefail
 cd "$(dirname "$0")/.."
-configuration=${1:-Debug}
 images=artifacts/precompiled
 
 # With fewer copies, compiling all methods costs more than it saves.
@@ -16,8 +16,15 @@ mapfile -t frameworks < <(dotnet --list-runtimes | sed -nE 's|^(\S+) (10\.\S+) \
 
 # Prints the checksum, size and path of each assembly. Wine runs the excluded projects, and cannot load code for Linux.
 list_assemblies() {
-  find tests samples emulator/tests -regex ".*/bin/$configuration/net10\.0/[^/]*\.dll" -links 1 \
+  find tests samples emulator/tests -regex '.*/bin/Release/net10\.0/[^/]*\.dll' -links 1 \
     ! -path '*.Windows.*' ! -path 'samples/ClusterTour/*' -exec cksum {} +
+}
+
+# Succeeds if packing has compiled exactly this assembly, and prints the path of its image.
+find_packed_image() {
+  local name=${1##*/}
+  local compiled=src/${name%.dll}/obj/Release/net10.0
+  [ "$compiled/ready-to-run/$name" -nt "$compiled/$name" ] && cmp -s "$1" "$compiled/$name" && echo "$compiled/ready-to-run/$name"
 }
 
 rm -rf $images
@@ -26,12 +33,15 @@ list_assemblies | awk '{ key = $1 "-" $2; paths[key] = paths[key] " " $3 } END {
 
 while read -r key paths; do
   read -ra copies <<<"$paths"
-  [ ${#copies[@]} -ge $min_copies ] || continue
   image=$images/$key/${copies[0]##*/}
-  mkdir "$images/$key"
-  if "$compiler" "${copies[0]}" -o "$image" "${frameworks[@]}" "-r:${copies[0]%/*}/*.dll" > "$images/$key/log" 2>&1; then
-    for copy in "${copies[@]}"; do ln -f "$image" "$copy"; done
-  else
-    echo "${image##*/} stays portable; see $images/$key/log."
+  if [[ $image == */Armadillo.* ]] && packed=$(find_packed_image "${copies[0]}"); then
+    install -D -m 644 "$packed" "$image"
+  elif [ ${#copies[@]} -lt $min_copies ]; then
+    continue
+  elif ! { mkdir "$images/$key" && "$compiler" "${copies[0]}" -o "$image" "${frameworks[@]}" "-r:${copies[0]%/*}/*.dll"; } \
+    > "$images/$key.log" 2>&1; then
+    echo "${image##*/} stays portable; see $images/$key.log."
+    continue
   fi
+  for copy in "${copies[@]}"; do ln -f "$image" "$copy"; done
 done < $images/list

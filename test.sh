@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds and runs the basic tests, which need only the .NET SDK.
 # Usage: ./test.sh [--strict] [--matrix] [--all | --quick | NAME | --changed [COMMIT]]
-#   --all                Then installs the servers and runs all other tests. Installing needs root.
+#   --all                Installs the servers and runs all tests, with the analyzers. Installing needs root.
 #   --quick              Runs the tests of the core, the kits, the sweeps and one adapter, except for the slow ones.
 #   NAME                 Runs the test projects with NAME in their name.
 #   --changed [COMMIT]   Runs those that a change since COMMIT (default: the last commit) can affect.
@@ -28,13 +28,9 @@ main() {
 
   prepare
   if [ ${#selection[@]} -gt 0 ]; then
-    export RunAnalyzersDuringBuild=true
     test_selection "${selection[@]}"
   elif $is_all; then
-    export RunAnalyzersDuringBuild=true
-    check_formatting
-    test_basic_tier
-    test_extended_tier
+    test_all
     [ -z "${TEST_MATRIX:-}" ] || test_releases
   else
     test_basic_tier
@@ -45,11 +41,10 @@ main() {
 prepare() {
   command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK that global.json names and put it on PATH."
   results=$(mktemp -d)
-  trap 'stop_engine; remove_temporary_downloads; unmount_memory_directory; rm -rf "$results"' EXIT
+  trap clean_up EXIT
   mkdir -p artifacts
-  rm -f artifacts/flaky.txt artifacts/test-times.tsv
+  rm -f artifacts/flaky.txt artifacts/{test,project}-times.tsv
   all_projects=$(scripts/test-projects.sh)
-  basic_projects=$(grep -l '<TestTier>Basic<' $(printf '%s/*.csproj ' $all_projects) | xargs -n 1 dirname)
 
   # Instrumentation for optimization costs more than it saves in processes that live for seconds.
   export DOTNET_TieredPGO=0
@@ -60,36 +55,44 @@ prepare() {
   scripts/check-line-width.sh 28be43793502e3576276863f03003c4d0f030e3b || fail "Wrap these lines."
 }
 
+clean_up() {
+  [ -z "$installation" ] || wait "$installation"
+  stop_engine
+  remove_temporary_downloads
+  unmount_memory_directory
+  rm -rf "$results"
+}
+
 # Style and analyzers are errors of the build, so only white space is left to check.
 check_formatting() {
   say "Checking the formatting"
   dotnet format whitespace . --folder --verify-no-changes 2>&1 | head -20 || fail "Run: dotnet format whitespace . --folder"
 }
 
+# Compiles no native code and runs no analyzers, because both would take longer than these tests.
 test_basic_tier() {
+  local projects=$(grep -l '<TestTier>Basic<' $(printf '%s/*.csproj ' $all_projects) | xargs -n 1 dirname)
   left_out="Left to ./test.sh --all: the tests that need real servers, containers or other tools, the slow tests, and these projects:
-$(grep -vxF "$basic_projects" <<<"$all_projects" | sed -E 's/^tests.(Armadillo.Testing.)?//; s/[.]Tests$//' | xargs | fold -sw 120)"
-  say "Building the basic tests. The first time, this takes a few minutes."
-  build_native src/Armadillo.Testing.Guardian emulator/src/Armadillo.ArangodEmulator || echo "The portable executables are used instead."
-  build "$(write_solution_filter $basic_projects)"
+$(grep -vxF "$projects" <<<"$all_projects" | sed -E 's/^.*[/](Armadillo[.](Testing[.])?)?//; s/[.]Tests$//' | xargs | fold -sw 120)"
+  say "Building the basic tests"
+  build "$(write_solution_filter $projects)"
   say "Running the basic tests"
-  run_tests "$basic_projects" --filter Tier=Basic
+  run_tests "$projects" --filter Tier=Basic
 }
 
-# A test without a tier belongs to this one, so that none can drop out.
-test_extended_tier() {
-  left_out=
+test_all() {
   [ -n "${TEST_MATRIX:-}" ] || left_out="Each behaviour was tested once. --matrix adds other versions, frameworks, images and seeds."
+  check_formatting
   build_with_servers "$all_projects" Armadillo.Testing.sln true emulator/src/Armadillo.ArangodEmulator
   [ -n "${TEST_MATRIX:-}" ] || speed_up_tests
-  say "Running all other tests"
-  run_tests "$all_projects" --filter 'Tier!=Basic' $(sed 's|.*/|--may-be-empty |' <<<"$basic_projects")
+  say "Running all tests"
+  run_tests "$all_projects"
 }
 
 # The basic tier and --matrix still run the portable assemblies, with their files on the disk.
 speed_up_tests() {
   say "Precompiling the assemblies that the tests share"
-  scripts/precompile-tests.sh "$configuration" || fail "Precompiling failed."
+  scripts/precompile-tests.sh || fail "Precompiling failed."
   mount_memory_directory
 }
 
@@ -145,23 +148,36 @@ test_selection() {
   run_tests "$projects" "${filter[@]}"
 }
 
+# Builds Release, so that one compilation serves the tests and the packages.
 build_with_servers() {
   local projects=$1 solution=$2 with_other_versions=$3 native_emulator=$4
+  configuration=Release
+  # Source Link would put the commit into each assembly, so every commit would compile all projects again.
+  export RunAnalyzersDuringBuild=true EnableSourceControlManagerQueries=false EnableSourceLink=false
+
   say "Installing the servers, and building the tests that use them"
-  install_debian_packages
+  begin_installation
   begin_downloads "$projects" "$with_other_versions"
-  begin_engine $projects
+  # The native compiler needs a C compiler, which the installation may bring.
+  command -v gcc >/dev/null || command -v clang >/dev/null || await_installation
   build_native src/Armadillo.Testing.Guardian $native_emulator || fail "The build failed."
+  await_installation
+  begin_engine $projects
   build "$solution"
 
   # Before the tests start, because a compiler beside them would make servers miss their deadlines.
-  if [[ $projects == *.Packages.Tests* ]]; then
-    say "Packing"
-    export TESTED_PACKAGES=$results/packages
-    scripts/pack.sh "$TESTED_PACKAGES" > "$results/pack" 2>&1 || { cat "$results/pack"; fail "Packing failed."; }
-  fi
+  if [[ $projects == *.Packages.Tests* ]]; then pack "$solution"; fi
   await_downloads
   await_engine
+}
+
+pack() {
+  say "Packing"
+  export TESTED_PACKAGES=$results/packages
+  # A selection has not built all packages.
+  local is_built=false
+  [ "$1" != Armadillo.Testing.sln ] || is_built=true
+  IsBuilt=$is_built scripts/pack.sh "$TESTED_PACKAGES" > "$results/pack" 2>&1 || { cat "$results/pack"; fail "Packing failed."; }
 }
 
 # Compiles executables that start several times faster. It does nothing when they are up to date, or without a C compiler.
@@ -194,7 +210,7 @@ run_tests() {
 
   # Most test processes live for seconds: compiling their busy methods a second time costs more than it saves.
   DOTNET_TC_CallCountingDelayMs=EA60 dotnet "tests/shared/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" \
-    "${@:2}" "${runner_options[@]}" --jobs "${JOBS:-3}" --flaky-file "$results/flaky" --times-file artifacts/test-times.tsv \
+    "${@:2}" "${runner_options[@]}" --jobs "${JOBS:-3}" --flaky-file "$results/flaky" --times-directory artifacts \
     | tee "$results/output" | sed -uE "/$counts/d"
   add_counts $? "$results/flaky"
 }
@@ -224,7 +240,7 @@ finish() {
   exit "$1"
 }
 
-configuration=${CONFIGURATION:-Debug}
+configuration=Debug
 counts='^([0-9]+) passed, ([0-9]+) failed, ([0-9]+) skipped$'
 runner_options=() passed=0 failed=0 skipped=0 flaky=0 left_out= memory_directory=
 main "$@"

@@ -1,17 +1,24 @@
 #!/usr/bin/env bash
 # Reads test projects (directories) from standard input and prints those that a change can affect: their own files, those of the projects that they refer to, and
 # files that they include from elsewhere. A change of a file that belongs to no project, such as build.props, affects all of them.
-# Usage: … | scripts/affected-tests.sh [COMMIT]     Compares the working tree with COMMIT. Default: the last commit.
+# A project whose tests read a file of the checkout, such as a page of the manual, names it in a <None> item.
+# Usage: … | scripts/affected-tests.sh [COMMIT]          Compares the working tree with COMMIT. Default: the last commit.
+#        … | scripts/affected-tests.sh --files FILE...   Takes these files for the changed ones.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-mapfile -t changed < <(git diff --name-only "${1:-HEAD}" --; git ls-files --others --exclude-standard)
+if [ "${1:-}" = --files ]; then
+  changed=("${@:2}")
+else
+  mapfile -t changed < <(git diff --name-only --no-renames "${1:-HEAD}" --; git ls-files --others --exclude-standard)
+fi
 declare -A inputs_of references_of
 # One search for all projects: FILE:Include="../…"
 while IFS=: read -r project reference; do
   reference=${reference#*\"}
-  reference=${reference#'$(MSBuildThisFileDirectory)'}
+  reference=${reference//'$(MSBuildThisFileDirectory)'/}
+  reference=${reference//;/$'\n'}
   references_of[$project]+=${reference%\"}$'\n'
-done < <(grep -rohHE --include='*.csproj' --include='*.targets' --exclude-dir={bin,obj} '(Include|Project)="([$][(]MSBuildThisFileDirectory[)])?\.\./[^"]*"' src tests samples emulator)
+done < <(grep -rohHE --include='*.csproj' --include='*.targets' --exclude-dir={bin,obj} '(Include|Project)="([$][(]MSBuildThisFileDirectory[)])?([^"]*;)?\.\./[^"]*"' src tests samples emulator)
 
 # Sets `path` to a path without "..", relative to the repository, up to its first wildcard.
 normalize() {
@@ -44,7 +51,9 @@ is_affected() {
     case $1:$file in *.Packages.Tests:*src/*.csproj | *.Packages.Tests:*src/*.targets) return 0 ;; esac
     case $file in
       # The tests of the documentation are in this project.
-      *.md) [ "$1" != tests/Armadillo.Testing.Tool.Tests ] || return 0; continue ;;
+      *.md) [ "$1" != tests/Armadillo.Testing.Tool.Tests ] || return 0 ;;
+      # These reach the projects through Directory.Build.targets.
+      */Directory.Build.* | */buildTransitive/* | src/*.Analyzers/* | tests/shared/TestSupport/* | tests/shared/Level1*) return 0 ;;
       src/*/* | tests/*/* | samples/*/* | benchmarks/*/* | emulator/*/*) ;;
       *) return 0 ;;
     esac

@@ -1,7 +1,7 @@
 # Installs the servers and tools of the extended tests. test.sh sources this file, and provides `fail`.
 
-# Installs the missing Debian packages as root, and names them otherwise.
-install_debian_packages() {
+# Begins to install the missing Debian packages as root, and names them otherwise.
+begin_installation() {
   # executable:package
   local needed=(
     redis-server:redis-server etcd:etcd-server nginx:nginx-light pg_ctlcluster:postgresql pgbouncer:pgbouncer gdb:gdb g++:g++
@@ -23,13 +23,24 @@ install_debian_packages() {
   fi
 
   echo "Installing:$missing"
+  install_debian_packages $missing &
+  installation=$!
+}
+
+await_installation() {
+  local pending=$installation
+  installation=
+  [ -z "$pending" ] || wait "$pending" || fail "apt-get could not install these packages."
+}
+
+install_debian_packages() {
   # Keeps installed services from starting: Docker's would change the firewall.
   local policy=/usr/sbin/policy-rc.d
   if [ -e $policy ]; then policy=; else printf '#!/bin/sh\nexit 101\n' > $policy && chmod +x $policy; fi
-  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null
+  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
   local status=$?
   [ -z "$policy" ] || rm -f $policy
-  [ $status = 0 ] || fail "apt-get could not install:$missing"
+  return $status
 }
 
 # Begins to install what Debian lacks, and exports the variables with which the tests find it. Except for the newest mongod, these servers
@@ -87,4 +98,4 @@ remove_temporary_downloads() {
   rm -rf "$postgres_tools"
 }
 
-downloads= postgres_tools=
+installation= downloads= postgres_tools=

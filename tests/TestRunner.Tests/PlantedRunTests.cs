@@ -68,6 +68,7 @@ public sealed class PlantedRunTests : IDisposable
         Assert.True(result.ExitCode == 1, result.Output);
         var aborted = Assert.Single(result.Lines, line => line.StartsWith("ABORTED TestRunner.Planted: ", StringComparison.Ordinal));
         Assert.Contains(reason, aborted, StringComparison.Ordinal);
+        Assert.DoesNotContain(result.Lines, line => line.StartsWith("Rerun ", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -84,57 +85,28 @@ public sealed class PlantedRunTests : IDisposable
     [Fact]
     public async Task A_filter_leaves_tests_out_and_the_others_get_their_times()
     {
-        var timesFile = Path.Combine(_directory, "times.tsv");
-
-        var result = await RunAsync("--filter", $"FullyQualifiedName={Planted}.Theory", "--times-file", timesFile);
+        var result = await RunAsync("--filter", $"FullyQualifiedName={Planted}.Theory", "--times-directory", _directory);
 
         AssertEnd(result, exitCode: 0, "3 passed, 0 failed, 0 skipped");
         Assert.StartsWith("The slowest tests", result.Lines[^3], StringComparison.Ordinal);
         Assert.Matches($@"^ +\d+\.\d\d s  {Planted}.Theory$", result.Lines[^2]);
-        var rows = (await File.ReadAllLinesAsync(timesFile)).Skip(1).Select(line => line.Split('\t')).ToList();
+        var rows = (await File.ReadAllLinesAsync(Path.Combine(_directory, "test-times.tsv"))).Skip(1)
+            .Select(line => line.Split('\t')).ToList();
         Assert.Equal(3, rows.Count);
         Assert.All(rows, row => Assert.StartsWith($"{Planted}.Theory(row: ", row[2], StringComparison.Ordinal));
         var seconds = rows.ConvertAll(row => double.Parse(row[0], CultureInfo.InvariantCulture));
         Assert.Equal(seconds.OrderDescending(), seconds);
-    }
-
-    [Theory]
-    [InlineData("TestRunner.Planted", 0)]
-    [InlineData("Another.Assembly", 1)]
-    public async Task An_assembly_without_a_selected_test_fails_the_run_unless_it_may_be_empty(string mayBeEmpty, int failures)
-    {
-        var result = await RunAsync("--filter", "Tier=Basic", "--may-be-empty", mayBeEmpty);
-
-        AssertEnd(result, exitCode: failures, $"0 passed, {failures} failed, 0 skipped");
+        var project = (await File.ReadAllLinesAsync(Path.Combine(_directory, "project-times.tsv")))[1];
+        Assert.Matches(@"^(?!0\.00)[\d.]+\t[\d.]+\tTestRunner.Planted$", project);
     }
 
     [Fact]
-    public async Task A_test_without_a_tier_is_in_the_full_run() =>
-        AssertEnd(await RunAsync("--filter", "Tier!=Basic"), exitCode: 0, "5 passed, 0 failed, 0 skipped");
-
-    [Fact]
-    public async Task Strict_turns_reruns_off()
+    public async Task A_skipped_test_fails_the_run_in_CI()
     {
-        Plant("fact", "fail");
-
-        var result = await RunAsync("--strict");
-
-        AssertEnd(result, exitCode: 1, $"FAILED {Planted}.Fact: planted failure of fact", "4 passed, 1 failed, 0 skipped");
-        Assert.Equal(["fail"], GetRuns("fact"));
-    }
-
-    [Theory]
-    [InlineData(false, 0)]
-    [InlineData(true, 1)]
-    public async Task A_skipped_test_fails_the_run_only_in_CI(bool isCi, int exitCode)
-    {
-        _isCi = isCi;
+        _isCi = true;
         Plant("fact", "skip");
 
-        var result = await RunAsync();
-
-        AssertEnd(result, exitCode, "4 passed, 0 failed, 1 skipped");
-        Assert.Equal(isCi, result.Lines.Contains($"SKIPPED {Planted}.Fact: planted skip"));
+        AssertEnd(await RunAsync(), exitCode: 1, $"SKIPPED {Planted}.Fact: planted skip", "4 passed, 0 failed, 1 skipped");
     }
 
     private static void AssertEnd(CommandResult result, int exitCode, params string[] lastLines)

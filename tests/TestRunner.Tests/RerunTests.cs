@@ -104,6 +104,18 @@ public sealed class RerunTests : IDisposable
         Assert.Equal("0 passed, 11 failed, 0 skipped", Lines[^1]);
     }
 
+    [Fact]
+    public async Task An_assembly_without_a_selected_test_fails_the_run()
+    {
+        Assert.False(await JudgeAsync(Run()));
+
+        Assert.Equal(["ABORTED Shop.Tests: no test ran", "0 passed, 1 failed, 0 skipped"], Lines);
+    }
+
+    [Fact]
+    public void A_skipped_test_fails_no_run_outside_of_CI() =>
+        Assert.True(new Verdict(FlakyFile, allowsSkips: true, _output).Report([Run(CreateResult("A", Outcome.Skipped))], flaky: []));
+
     private static TestResult Passed(string name) => CreateResult(name, Outcome.Passed);
 
     private static TestResult Failed(string name) => CreateResult(name, Outcome.Failed) with { Message = "broken" };

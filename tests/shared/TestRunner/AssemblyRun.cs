@@ -35,6 +35,9 @@ internal sealed record AssemblyRun(
     private const int ShownFailures = 5;
     private const int ShownLines = 40;
 
+    /// <summary>The CPU time of all its processes, servers included. That of containers belongs to their engine.</summary>
+    public TimeSpan CpuTime { get; init; }
+
     public string Name => Path.GetFileNameWithoutExtension(Assembly.Name);
 
     public IReadOnlyList<TestResult> this[Outcome outcome] => [.. Results.Where(result => result.Outcome == outcome)];

@@ -1,6 +1,11 @@
 using System.CommandLine;
 using TestRunner;
 
+if (args is [CpuMeter.Option, var cpuFile, .. var measured])
+{
+    return CpuMeter.Run(cpuFile, measured);
+}
+
 var assemblies = new Argument<FileInfo[]>("assemblies") { Description = "Test assemblies, in the order in which they start" };
 var strict = new Option<bool>("--strict") { Description = "Do not rerun failed tests" };
 var jobs = new Option<int>("--jobs") { Description = "How many assemblies run at the same time", DefaultValueFactory = _ => 3 };
@@ -10,23 +15,19 @@ var timeout = new Option<int>("--timeout")
     DefaultValueFactory = _ => 2400,
 };
 var filter = new Option<string>("--filter") { Description = "Selects tests, as for dotnet test" };
-var mayBeEmpty = new Option<string[]>("--may-be-empty") { Description = "Name of an assembly of which the filter may select no test" };
 var flakyFile = new Option<FileInfo>("--flaky-file") { Description = "Receives the failures of flaky tests", Required = true };
-var timesFile = new Option<FileInfo>("--times-file") { Description = "Receives the time of each test" };
+var timesDirectory = new Option<DirectoryInfo>("--times-directory") { Description = "Receives the times of all projects and tests" };
 var command = new RootCommand("Runs test assemblies and ends with one line: N passed, N failed, N skipped.")
 {
-    assemblies, strict, jobs, timeout, filter, mayBeEmpty, flakyFile, timesFile,
+    assemblies, strict, jobs, timeout, filter, flakyFile, timesDirectory,
 };
 command.SetAction(async arguments =>
 {
     var allowsSkips = Environment.GetEnvironmentVariable("CI") is null or "";
-    var verdict = new Verdict(arguments.GetRequiredValue(flakyFile), allowsSkips, Console.Out)
-    {
-        MayBeEmpty = arguments.GetValue(mayBeEmpty) ?? [],
-    };
+    var verdict = new Verdict(arguments.GetRequiredValue(flakyFile), allowsSkips, Console.Out);
     using var host = new TestHost(TimeSpan.FromSeconds(arguments.GetValue(timeout)), arguments.GetValue(filter));
     var runs = await Schedule.RunAsync(host, arguments.GetRequiredValue(assemblies), arguments.GetValue(jobs));
-    if (arguments.GetValue(timesFile) is { } times)
+    if (arguments.GetValue(timesDirectory) is { } times)
     {
         TimeReport.Write(runs, times);
     }

@@ -30,7 +30,8 @@ internal static class Schedule
     {
         var run = await host.RunAsync(assembly);
         var counts = $"{run[Outcome.Passed].Count} passed, {run[Outcome.Failed].Count} failed, {run[Outcome.Skipped].Count} skipped";
-        Console.WriteLine(string.Join('\n', [$"{run.Name}: {counts} in {run.Duration.TotalSeconds:0} s", .. run.DescribeFailures()]));
+        var times = $"{run.Duration.TotalSeconds:0} s, with {run.CpuTime.TotalSeconds:0} s of CPU time";
+        Console.WriteLine(string.Join('\n', [$"{run.Name}: {counts} in {times}", .. run.DescribeFailures()]));
         return run;
     }
 

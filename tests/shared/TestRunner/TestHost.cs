@@ -26,7 +26,8 @@ internal sealed partial class TestHost(TimeSpan timeout, string? selection) : ID
         string[] limit = ["timeout", "--signal=INT", "--kill-after=30", timeout.TotalSeconds.ToString(CultureInfo.InvariantCulture)];
 
         // Output goes to a file: a process that outlives the tests would keep a pipe open.
-        var start = new ProcessStartInfo("sh", ["-c", "exec \"$@\" > \"$0\" 2>&1", $"{files}.log", .. limit, .. test])
+        string[] command = [.. CpuMeter.GetPrefix($"{files}.cpu"), .. limit, .. test];
+        var start = new ProcessStartInfo("sh", ["-c", "exec \"$@\" > \"$0\" 2>&1", $"{files}.log", .. command])
         {
             // The results say only in words that a test host has crashed.
             Environment = { ["DOTNET_CLI_UI_LANGUAGE"] = "en", ["UNDISCOVERED_TESTS"] = Undiscovered.FullName },
@@ -37,7 +38,10 @@ internal sealed partial class TestHost(TimeSpan timeout, string? selection) : ID
 
         var trx = File.Exists($"{files}.trx") ? TrxFile.Read($"{files}.trx") : null;
         var problem = FindProblem(process.ExitCode, trx);
-        return new AssemblyRun(assembly, trx?.Results ?? [], problem, File.ReadAllLines($"{files}.log"), Stopwatch.GetElapsedTime(began));
+        return new AssemblyRun(assembly, trx?.Results ?? [], problem, File.ReadAllLines($"{files}.log"), Stopwatch.GetElapsedTime(began))
+        {
+            CpuTime = CpuMeter.Read($"{files}.cpu"),
+        };
     }
 
     public void Dispose() => _results.Delete(recursive: true);

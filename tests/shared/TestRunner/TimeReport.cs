@@ -7,14 +7,27 @@ internal static class TimeReport
 {
     private const int ShownMethods = 10;
 
-    /// <summary>Adds the time of every test to a file, slowest first, and prints the slowest methods.</summary>
-    public static void Write(IReadOnlyList<AssemblyRun> runs, FileInfo file)
+    /// <summary>Writes the CPU time of every project and the time of every test to a directory, and prints a summary.</summary>
+    public static void Write(IReadOnlyList<AssemblyRun> runs, DirectoryInfo directory)
+    {
+        directory.Create();
+        WriteProjects(runs, Path.Combine(directory.FullName, "project-times.tsv"));
+        WriteTests(runs, Path.Combine(directory.FullName, "test-times.tsv"));
+    }
+
+    private static void WriteProjects(IReadOnlyList<AssemblyRun> runs, string file)
+    {
+        var lines = runs.OrderByDescending(run => run.CpuTime).Select(run => $"{Format(run.CpuTime)}\t{Format(run.Duration)}\t{run.Name}");
+        File.WriteAllLines(file, lines.Prepend("CPU seconds\tseconds\tproject"));
+        Console.WriteLine($"The tests took {runs.Sum(run => run.CpuTime.TotalSeconds):0} s of CPU time ({file} has every project).");
+    }
+
+    private static void WriteTests(IReadOnlyList<AssemblyRun> runs, string file)
     {
         var tests = runs.SelectMany(run => run.Results, (run, result) => (Project: run.Name, Result: result)).ToList();
         var lines = tests.OrderByDescending(test => test.Result.Duration)
             .Select(test => $"{Format(test.Result.Duration)}\t{test.Project}\t{test.Result.Name.ReplaceLineEndings(" ")}");
-        file.Directory!.Create();
-        File.AppendAllLines(file.FullName, file.Exists ? lines : lines.Prepend("seconds\tproject\ttest"));
+        File.WriteAllLines(file, lines.Prepend("seconds\tproject\ttest"));
 
         Console.WriteLine($"The slowest tests, with all rows of a theory together ({file} has every test):");
         var methods = tests.GroupBy(test => (test.Project, test.Result.Method))

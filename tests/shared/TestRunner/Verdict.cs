@@ -21,9 +21,6 @@ internal sealed class Verdict
         flakyFile.Delete();
     }
 
-    /// <summary>The names of the assemblies whose tests may all have run in an earlier tier.</summary>
-    public IReadOnlyList<string> MayBeEmpty { get; init; } = [];
-
     /// <summary>Prints the names of the failed and flaky tests, then the count.</summary>
     /// <param name="runs">The first run of each assembly.</param>
     /// <param name="flaky">The failures of the tests that have passed every rerun.</param>
@@ -61,14 +58,14 @@ internal sealed class Verdict
         return runs.Count > 0 && failedCount == 0 && (_allowsSkips || skipped.Count == 0);
     }
 
-    private string? DescribeProblem(AssemblyRun run)
+    private static string? DescribeProblem(AssemblyRun run)
     {
         if (run.Problem is { } problem)
         {
             return $"ABORTED {run.Name}: {problem}";
         }
 
-        return run.Results.Count == 0 && !MayBeEmpty.Contains(run.Name) ? $"ABORTED {run.Name}: no test ran" : null;
+        return run.Results.Count == 0 ? $"ABORTED {run.Name}: no test ran" : null;
     }
 
     private void Print(List<string> lines)

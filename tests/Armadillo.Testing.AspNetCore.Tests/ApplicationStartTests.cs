@@ -1,6 +1,4 @@
 using System.Net;
-using Armadillo.Testing.NotesProgram;
-using Armadillo.Testing.Tests;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -29,26 +27,6 @@ public sealed class ApplicationStartTests
         }));
 
         Assert.Matches(message, (await Assert.ThrowsAsync<InvalidOperationException>(() => shop.StartAsync())).Message);
-    }
-
-    [Fact]
-    public async Task At_level_1_the_services_of_an_ended_application_stay_available()
-    {
-        await using var shop = new Scripted { IsLevel2 = false }.With(builder => Task.FromResult(builder.Build()));
-        await shop.StartAsync();
-
-        Assert.NotNull(shop.Services.GetService<IConfiguration>());
-    }
-
-    [Fact]
-    public async Task An_application_that_ends_on_existing_data_gets_new_servers_at_level_1()
-    {
-        await using var classes = new PooledClasses();
-        await classes.EndAsync(await classes.BeginAsync<NeedsEmptyServer>());
-
-        var second = await classes.BeginAsync<NeedsEmptyServer>();
-
-        Assert.Equal(HttpStatusCode.NotFound, (await second.CreateClient().GetAsync("/")).StatusCode);
     }
 
     [Fact]
@@ -100,25 +78,5 @@ public sealed class ApplicationStartTests
         Assert.Single(output.Split('\n'), line => line.Contains("FormatException: no stock", StringComparison.Ordinal));
 
         static void Throw() => throw new FormatException("no stock");
-    }
-
-    private sealed class NeedsEmptyServer : Scripted
-    {
-        private static readonly string _script = ScriptedProgram.Add(async builder =>
-        {
-            var app = builder.Build();
-            var notes = new Notes(app.Configuration.GetConnectionString("Notes")!);
-            if (await Record.ExceptionAsync(notes.ListAsync) is not null)
-            {
-                await notes.MigrateAsync(seedsOnce: true);
-                await app.RunAsync();
-            }
-        });
-
-        public NeedsEmptyServer()
-        {
-            IsLevel2 = false;
-            Settings["Script"] = _script;
-        }
     }
 }

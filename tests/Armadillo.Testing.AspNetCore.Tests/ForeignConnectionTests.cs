@@ -18,23 +18,20 @@ public sealed class ForeignConnectionTests
     /// <summary>Stands for a static field of the application.</summary>
     private string? _address;
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_pooled_connection_counts_for_the_application_and_not_for_the_test_that_has_opened_it(bool isLevel2)
+    [Fact]
+    public async Task A_pooled_connection_counts_for_the_application_and_not_for_the_test_that_has_opened_it()
     {
-        await using var tests = Run(() => CreateShop(isLevel2));
+        await using var tests = Run(() => CreateShop());
         await tests.Fixture.StartAsync();
         using var development = new DevelopmentServer(tests.Fixture.Topology["Shop"]);
         _address = development.ConnectionString;
         await tests.RunAsync(() => Query(_address));
         Assert.Empty(_console);
 
-        var (output, problems) = await tests.TryRunAsync(() => RequestAsync(tests.Fixture), [tests.Fixture]);
+        var (_, problems) = await tests.TryRunAsync(() => RequestAsync(tests.Fixture), [tests.Fixture]);
 
         var finding = $"The application has connected to PostgreSQL at {development.Address}";
-        Assert.Equal(isLevel2 ? 1 : 0, problems.Count);
-        Assert.Contains(finding, isLevel2 ? problems[0].Message : output, StringComparison.Ordinal);
+        Assert.Contains(finding, Assert.Single(problems).Message, StringComparison.Ordinal);
         Assert.StartsWith($"[Scripted] warning: {finding}", Assert.Single(_console), StringComparison.Ordinal);
     }
 
@@ -112,28 +109,9 @@ public sealed class ForeignConnectionTests
         Assert.StartsWith("[Scripted] The application has never connected to Reports", Assert.Single(_console), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Level_1_warns_of_a_value_that_is_read_and_of_a_change_that_is_ignored()
-    {
-        await using var tests = Run(() => CreateShop(isLevel2: false).With(builder =>
-        {
-            builder.Configuration.AddInMemoryCollection([new("Read", "postgres://a.invalid"), new("Unread", "postgres://b.invalid")]);
-            Assert.NotNull(builder.Configuration["Read"]);
-            builder.Configuration["ConnectionStrings:Shop"] += ";Search Path=shop";
-            return builder.Build().RunAsync();
-        }));
-
-        await tests.RunAsync(() => tests.Fixture.CreateClient());
-
-        Assert.Collection(
-            _console,
-            line => Assert.Contains("reads Read, which leads to PostgreSQL at a.invalid:5432", line, StringComparison.Ordinal),
-            line => Assert.Matches("changes ConnectionStrings:Shop.*ignored.*{Shop:connectionString};", line));
-    }
-
     private static Task<HttpResponseMessage> RequestAsync(Scripted shop) => shop.CreateClient().GetAsync("/");
 
-    private static void Query(string connectionString)
+    internal static void Query(string connectionString)
     {
         using var connection = new NpgsqlConnection(connectionString);
         connection.Open();
@@ -143,8 +121,7 @@ public sealed class ForeignConnectionTests
 
     private Task QueryAsync(IConfiguration configuration) => Task.Run(() => Query(_address ??= configuration.GetConnectionString("Shop")!));
 
-    private Scripted CreateShop(bool isLevel2 = true) =>
-        new Scripted(new PostgresSpec { Name = "Shop" }) { IsLevel2 = isLevel2 }.With(ScriptedProgram.Serve(QueryAsync));
+    private Scripted CreateShop() => new Scripted(new PostgresSpec { Name = "Shop" }).With(ScriptedProgram.Serve(QueryAsync));
 
     private TestSeries<Scripted> Run(Func<Scripted> create) => new(create, new AssemblyRun(static _ => { }) { Warn = _console.Enqueue });
 }

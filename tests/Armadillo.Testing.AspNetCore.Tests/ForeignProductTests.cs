@@ -145,5 +145,8 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
             this.AllowForeignServer("Reports");
             this.AllowForeignServer("allowed.invalid:7000");
         }
+
+        /// <summary>No test writes, so none needs a reset of the six servers.</summary>
+        public override bool TestsShareData => true;
     }
 }

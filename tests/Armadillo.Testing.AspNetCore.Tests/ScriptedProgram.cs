@@ -43,7 +43,7 @@ public sealed class ScriptedProgram
     };
 }
 
-/// <summary>Runs <see cref="ScriptedProgram"/>, by default at level 2.</summary>
+/// <summary>Runs <see cref="ScriptedProgram"/>.</summary>
 public class Scripted : WebFixture<ScriptedProgram>
 {
     public Scripted()
@@ -56,7 +56,7 @@ public class Scripted : WebFixture<ScriptedProgram>
     {
     }
 
-    public bool IsLevel2 { get; init; } = true;
+    public bool IsLevel1 { get; init; }
 
     public bool UsesHostBuilder { get; init; }
 
@@ -74,11 +74,12 @@ public class Scripted : WebFixture<ScriptedProgram>
     protected override void ConfigureWebHost(IWebHostBuilder builder) =>
         builder.UseContentRoot(AppContext.BaseDirectory).UseSetting("hostBuilder:reloadConfigOnChange", "false");
 
-    protected override void ConfigureFixtureServices(IServiceCollection services) => services.Configure<TestOptions>(options =>
+    protected override void ConfigureFixtureServices(IServiceCollection services)
     {
-        options.FailOnForeignServers = IsLevel2;
-        options.FailOnEndedApplication = IsLevel2;
-        options.FreeKestrelPort = IsLevel2;
-        options.FailureBundles = false;
-    });
+        services.Configure<TestOptions>(options => options.FailureBundles = false);
+        if (IsLevel1)
+        {
+            services.UseLevel1();
+        }
+    }
 }

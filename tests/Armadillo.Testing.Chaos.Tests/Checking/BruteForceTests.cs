@@ -30,7 +30,7 @@ public sealed class BruteForceTests
         },
         (command, random) => command.Action == RegisterAction.Read ? RegisterResult.Found(CreateValue(random))
             : new(null, command.Action == RegisterAction.Write || random.Next(2) == 0),
-        count: Matrix.Choose(usual: 1500, inMatrix: 6000));
+        count: Matrix.Choose(usual: 500, inMatrix: 6000));
 
     [Fact]
     public void Registers_with_unique_values_get_the_same_verdict()
@@ -52,7 +52,7 @@ public sealed class BruteForceTests
             },
             (command, random) => command.Action == RegisterAction.Read ? RegisterResult.Found(ChooseRecent(random))
                 : new(null, command.Action == RegisterAction.Write || random.Next(2) == 0),
-            count: Matrix.Choose(usual: 5000, inMatrix: 20_000));
+            count: Matrix.Choose(usual: 2000, inMatrix: 20_000));
 
         string? ChooseRecent(Random random) => count + random.Next(-2, 2) is > 0 and var value ? $"{value}" : null;
     }

@@ -83,7 +83,7 @@ public sealed class LinearizabilityTests
     [Slow]
     public void Unique_values_are_decided_for_any_number_of_clients(int clients, bool hasSwaps)
     {
-        for (var seed = 0; seed < 50; seed++)
+        for (var seed = 0; seed < Matrix.Choose(usual: 10, inMatrix: 50); seed++)
         {
             var history = Simulate(new Random(seed), clients, hasSwaps);
             var end = (int)history.Max(operation => operation.End).TotalMilliseconds;

@@ -20,9 +20,10 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IDispos
 
     [Fact]
     [Needs("chromium")]
-    public async Task The_bundle_draws_50000_operations_under_their_fault_with_the_violation_marked()
+    public async Task The_bundle_draws_thousands_of_operations_under_their_fault_with_the_violation_marked()
     {
-        var bundle = await WriteBundleAsync(operationCount: 50_000);
+        var operationCount = Matrix.Choose(usual: 10_000, inMatrix: 50_000);
+        var bundle = await WriteBundleAsync(operationCount);
         await using var page = await browser.OpenAsync(1280, "light");
         await page.SetOfflineModeAsync(true);
 
@@ -30,7 +31,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IDispos
 
         var frame = await (await page.QuerySelectorAsync("#frames iframe")).ContentFrameAsync();
         var total = File.ReadLines(Path.Combine(bundle, "files", "chaos-run-1", "history.jsonl")).Count();
-        Assert.InRange(total, 50_000, int.MaxValue);
+        Assert.InRange(total, operationCount, int.MaxValue);
         Assert.InRange(await CountShownAsync(frame), 1, total / 2);
         await frame.EvaluateExpressionAsync("$('whole').click()");
         Assert.Equal(total, await CountShownAsync(frame));

@@ -1,7 +1,4 @@
-using Armadillo.Testing;
 using Microsoft.Extensions.DependencyInjection;
-
-[assembly: ArmadilloTestFramework]
 
 namespace Armadillo.Testing.Chaos.Tests.Runs;
 

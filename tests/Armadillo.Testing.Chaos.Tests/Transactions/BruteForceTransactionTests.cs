@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Chaos.Tests.Transactions;
 [Slow]
 public sealed class BruteForceTransactionTests
 {
-    private static readonly int _count = Matrix.Choose(usual: 1250, inMatrix: 5000);
+    private static readonly int _count = Matrix.Choose(usual: 500, inMatrix: 5000);
 
     private static readonly string[] _keys = ["x", "y", "z"];
     private static readonly Lists _empty = _keys.ToImmutableDictionary(key => key, _ => ImmutableList<int>.Empty);

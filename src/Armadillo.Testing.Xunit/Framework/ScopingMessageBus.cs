@@ -49,7 +49,7 @@ internal sealed class ScopingMessageBus(
 
         _current = null;
         var outcome = bus.Outcome;
-        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure).ConfigureAwait(false);
+        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure, run.WriteOutput).ConfigureAwait(false);
         if (bus.Release(problems, run.Output))
         {
             Corrections.Failed++;
@@ -104,15 +104,12 @@ internal sealed class ScopingMessageBus(
                 throw;
             }
         }
-
-        _rows.OnReady();
     }
 
     private void OnResult(ITestResultMessage result)
     {
         Announced.Failed += result is ITestFailed ? 1 : 0;
         Announced.Skipped += result is ITestSkipped ? 1 : 0;
-        _rows.OnResult(result.ExecutionTime);
     }
 
     private async Task ReplaceScopeAsync(TestScope previous, ITest test)

@@ -55,7 +55,7 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
 
         _current = null;
         var outcome = bus.Outcome;
-        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure).ConfigureAwait(false);
+        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure, bus.WriteOutput).ConfigureAwait(false);
         if (bus.Release(problems))
         {
             _corrections.Failed++;
@@ -77,9 +77,6 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
                     break;
                 case ITestFinished:
                     _rows.OnFinished();
-                    break;
-                case ITestResultMessage result:
-                    _rows.OnResult(result.ExecutionTime);
                     break;
             }
 
@@ -107,8 +104,6 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
                 throw;
             }
         }
-
-        _rows.OnReady();
     }
 
     private async Task ReplaceScopeAsync(ITestStarting starting)

@@ -44,7 +44,7 @@ public sealed class ForeignTheoryDiscoverer(IMessageSink diagnostics) : IXunitTe
         [new ForeignTheoryTestCase(diagnostics, testMethod)];
 }
 
-/// <summary>Reports the rows of the method <c>Buffered</c> only when all have run.</summary>
+/// <summary>Reports the rows of the method <c>Buffered</c> only when all have run, and without their durations.</summary>
 public sealed class ForeignTheoryTestCase : XunitTheoryTestCase
 {
     [Obsolete("For the deserializer.")]
@@ -77,7 +77,7 @@ public sealed class ForeignTheoryTestCase : XunitTheoryTestCase
 
         public bool QueueMessage(IMessageSinkMessage message)
         {
-            Messages.Add(message);
+            Messages.Add(message is ITestPassed passed ? new TestPassed(passed.Test, executionTime: 0, passed.Output) : message);
             return true;
         }
 

@@ -54,6 +54,12 @@ public sealed class TestScope
     /// <summary>Whether the test has got the servers of a fixture so far.</summary>
     public bool UsesServers => Leases.All.Count > 0;
 
+    /// <summary>How often <see cref="CountAttempt"/> has been called for this test.</summary>
+    public int AttemptCount => Volatile.Read(ref _attemptCount);
+
+    /// <summary>Whether an attempt has followed another one on servers that were not reset between them.</summary>
+    public bool HasRepeatedWithoutReset => LeasesWithoutReset.Any();
+
     /// <inheritdoc cref="AssemblyRun.ReasonToIgnoreFailures"/>
     public string? ReasonToIgnoreFailures => _assemblyRun.ReasonToIgnoreFailures;
 
@@ -75,6 +81,9 @@ public sealed class TestScope
     internal SetUpScope? SetUp { get; private set; }
 
     internal CancellationToken CancellationToken => _run.CancellationToken;
+
+    private IEnumerable<TopologyLease> LeasesWithoutReset =>
+        Leases.All.Where(lease => AttemptCount > 1 && !lease.WasResetOnRequest && !lease.SharesData);
 
     /// <summary>
     /// Makes this the test of everything that the calling method runs from here on: its class and its body. Fixtures that this code uses
@@ -356,7 +365,7 @@ public sealed class TestScope
 
     private void ReportAttempts()
     {
-        foreach (var lease in Leases.All.Where(lease => _attemptCount > 1 && !lease.WasResetOnRequest && !lease.SharesData))
+        foreach (var lease in LeasesWithoutReset)
         {
             var remedy = lease.Resources.Count > 0
                 ? "To start each one from the baseline, ask for the fixture instead of an isolated resource, and call its ResetAsync first."

@@ -28,6 +28,9 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
     /// <summary>The fixtures that the test reaches through fields. They supply what the declared fixtures and the assembly lack.</summary>
     public IReadOnlyList<ITopologyFixture> Held { get; init; } = [];
 
+    /// <summary>The sources that were searched before these, for the message about a missing service.</summary>
+    private IReadOnlyList<Source> EarlierSources { get; init; } = [];
+
     public bool AsksFor(Type type) => _parameterTypes.Contains(type);
 
     public void AddResource(Type type, object resource) => _resources.Add(type, resource);
@@ -86,7 +89,7 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
             [var source] => source.Get(type),
             [] when _assemblySource.Has(type) => _assemblySource.Get(type),
             [] when fixturesWithArgument.Count > 1 => throw CreateAmbiguousException(type, fixturesWithArgument.Select(f => f.GetType().Name)),
-            [] when Held.Count > 0 => (_heldServices ??= new TestServices(assemblyRun, run, testClass, Held)).Resolve(type),
+            [] when Held.Count > 0 => GetHeldServices().Resolve(type),
             [] => throw new TestServiceException($"{testClass.Name} asks for {FormatTypeName(type)} in its constructor, which {DescribeSources()} not provide. "
                 + "Declare the fixture that has it, with IClassFixture<YourFixture> or as another parameter of the constructor. "
                 + "For a service of your own, register it in the fixture's ConfigureServices or in the services of the assembly."),
@@ -112,9 +115,11 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
     private TestServiceException CreateAmbiguousException(Type type, IEnumerable<string> owners) =>
         new($"{testClass.Name} asks for {FormatTypeName(type)} in its constructor, but more than one fixture has it: {string.Join(", ", owners)}. Ask for the fixture and take it from there.");
 
-    private string DescribeSources() => _sources.Count == 0
-        ? "the services of the assembly do"
-        : $"{string.Join(" and ", _sources.Select(s => s.Name))} and the services of the assembly do";
+    private TestServices GetHeldServices() =>
+        _heldServices ??= new TestServices(assemblyRun, run, testClass, Held) { EarlierSources = _sources };
+
+    private string DescribeSources() =>
+        string.Join(" and ", EarlierSources.Concat(_sources).Select(source => source.Name).Append("the services of the assembly do"));
 
     private static string FormatTypeName(Type type) => type.IsGenericType
         ? $"{type.Name[..type.Name.IndexOf('`', StringComparison.Ordinal)]}<{string.Join(", ", type.GenericTypeArguments.Select(FormatTypeName))}>"

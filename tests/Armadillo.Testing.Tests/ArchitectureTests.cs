@@ -5,6 +5,7 @@ using System.Xml.Linq;
 namespace Armadillo.Testing.Tests;
 
 /// <summary>Checks the dependencies between projects and between the folders of a project (docs/architecture.md).</summary>
+[Slow]
 public sealed partial class ArchitectureTests
 {
     private static readonly string _sources = Path.GetFullPath(Path.Combine(GetThisFilePath(), "../../../src"));
@@ -251,9 +252,9 @@ public sealed partial class ArchitectureTests
         var uses = new Dictionary<string, Dictionary<string, string>>(StringComparer.Ordinal);
         foreach (var (name, folder, code) in files)
         {
-            foreach (Match word in Words().Matches(MemberNames().Replace(code, " ")))
+            foreach (Match word in Words().Matches(code))
             {
-                if (folders.TryGetValue(word.Value, out var other) && other != folder)
+                if (folders.TryGetValue(word.Value, out var other) && other != folder && !MemberName().IsMatch(code, word.Index))
                 {
                     uses.TryAdd(folder, new(StringComparer.Ordinal));
                     uses[folder].TryAdd(other, $"{word.Value} in {name}");
@@ -300,8 +301,11 @@ public sealed partial class ArchitectureTests
     private static partial Regex Declarations();
 
     /// <summary>Matches what has the name of a type without being one: members after their type, named arguments, initializers, members of enums.</summary>
-    [GeneratedRegex(@"(?<=[\w>\]?)]\s)(?<!\b(?:is|as|new|return|case|not|or|await|in)\s)[A-Z]\w+(?=\s*(?:\{\s*(?:get|init|set)|=>|=[^=]|;|,|\)))|(?<![.\w])[A-Z]\w+(?=\s*(?:=[^=>]|:\s))|^\s*[A-Z]\w+\s*,?\s*$", RegexOptions.Multiline)]
-    private static partial Regex MemberNames();
+    [GeneratedRegex(
+        @"\G(?:(?<=[\w>\]?)]\s)(?<!\b(?:is|as|new|return|case|not|or|await|in)\s)\w+(?=\s*(?:\{\s*(?:get|init|set)|=>|=[^=]|;|,|\)))"
+        + @"|\w+(?=\s*(?:=[^=>]|:\s))|(?<=^\s*)\w+\s*,?\s*$)",
+        RegexOptions.Multiline)]
+    private static partial Regex MemberName();
 
     [GeneratedRegex(@"(?<![.\w])[A-Z]\w+\b(?!\.[a-z])")]
     private static partial Regex Words();

@@ -43,7 +43,7 @@ internal static class LargeCatalog
 
     internal sealed class OnSingleServer : SingleServerFixture
     {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { ResetData = true };
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken) => SeedAsync(GetServer<ArangoTopology>());
     }

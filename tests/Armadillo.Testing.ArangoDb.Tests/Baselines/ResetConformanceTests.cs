@@ -87,7 +87,7 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
 
     private sealed class SeededAgency : AgencyFixture
     {
-        protected override AgencySpec Configure(AgencySpec spec) => Lab.Agency with { ResetData = true };
+        protected override AgencySpec Configure(AgencySpec spec) => spec with { Arangod = Lab.TestedArangod };
 
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {

@@ -284,7 +284,7 @@ public sealed class ResetTests
     private sealed class AgencyWithExclusions : AgencyFixture
     {
         protected override AgencySpec Configure(AgencySpec spec) =>
-            Lab.Agency with { Agents = 1, ResetData = true, ExcludeFromReset = ["service/locks"] };
+            spec with { Arangod = Lab.TestedArangod, Agents = 1, ExcludeFromReset = ["service/locks"] };
     }
 
     private sealed class OnDeployment(Uri address) : SingleServerFixture

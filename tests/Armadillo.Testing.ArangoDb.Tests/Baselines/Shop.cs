@@ -138,7 +138,7 @@ internal static class Shop
     {
         public ArangoTopology Running => GetServer<ArangoTopology>();
 
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { ResetData = true };
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
 
         protected override void ConfigureServices(IServiceCollection services) =>
             services.Configure<TestOptions>(o => o.VerifyReset = true);
@@ -146,11 +146,19 @@ internal static class Shop
         protected override Task OnStartedAsync(CancellationToken cancellationToken) => SeedAsync(Running);
     }
 
+    /// <summary>Does without the dump after each reset, for tests with another subject.</summary>
+    internal class Unverified : OnSingleServer
+    {
+        protected override void ConfigureServices(IServiceCollection services)
+        {
+        }
+    }
+
     /// <summary>Without FastFailover, with which a busy machine can fail a server in the middle of a reset.</summary>
     internal class OnCluster : ClusterFixture
     {
         protected override ClusterSpec Configure(ClusterSpec spec) =>
-            Lab.Cluster with { Agents = 1, FastFailover = false, ResetData = true };
+            spec with { Arangod = Lab.TestedArangod, Agents = 1 };
 
         protected override void ConfigureServices(IServiceCollection services) => services
             .Configure<TestOptions>(options => options.VerifyReset = true)

@@ -77,12 +77,12 @@ public sealed class HeldPointTests
     [Fact]
     public async Task A_point_of_a_class_holds_for_its_tests_and_for_no_other()
     {
-        await using var tests = new TestSeries<Shop.OnSingleServer>(() => new());
+        await using var tests = new TestSeries<Shop.Unverified>(() => new());
         var fixture = tests.Fixture;
-        var broken = new ClassSeries<Shop.OnSingleServer>(tests, "Broken");
-        var other = new ClassSeries<Shop.OnSingleServer>(tests, "Other");
-        await broken.SetUpAsync(() => fixture.FailurePoints.SetAsync(fixture.Server, InsertFails));
-        await other.SetUpAsync(async () => Assert.True(await CanInsertAsync(fixture)));
+        var broken = new ClassSeries<Shop.Unverified>(tests, "Broken");
+        var other = new ClassSeries<Shop.Unverified>(tests, "Other");
+        await SetUpAsync(broken, fixture, () => fixture.FailurePoints.SetAsync(fixture.Server, InsertFails));
+        await SetUpAsync(other, fixture, async () => Assert.True(await CanInsertAsync(fixture)));
 
         for (var round = 0; round < 2; round++)
         {
@@ -98,10 +98,10 @@ public sealed class HeldPointTests
     [Fact]
     public async Task A_point_that_its_set_up_has_cleared_and_one_of_a_test_do_not_return()
     {
-        await using var tests = new TestSeries<Shop.OnSingleServer>(() => new());
+        await using var tests = new TestSeries<Shop.Unverified>(() => new());
         var fixture = tests.Fixture;
-        var series = new ClassSeries<Shop.OnSingleServer>(tests, "Briefly");
-        await series.SetUpAsync(async () =>
+        var series = new ClassSeries<Shop.Unverified>(tests, "Briefly");
+        await SetUpAsync(series, fixture, async () =>
         {
             await using var point = await fixture.FailurePoints.SetAsync(fixture.Server, InsertFails);
         });
@@ -123,11 +123,11 @@ public sealed class HeldPointTests
     [InlineData(false)]
     public async Task Only_its_handle_ends_the_point_of_a_class_for_the_later_tests(bool usesHandle)
     {
-        await using var tests = new TestSeries<Shop.OnSingleServer>(() => new());
+        await using var tests = new TestSeries<Shop.Unverified>(() => new());
         var fixture = tests.Fixture;
-        var series = new ClassSeries<Shop.OnSingleServer>(tests, "Recovering");
+        var series = new ClassSeries<Shop.Unverified>(tests, "Recovering");
         FailurePoint point = null!;
-        await series.SetUpAsync(async () => point = await fixture.FailurePoints.SetAsync(fixture.Server, InsertFails));
+        await SetUpAsync(series, fixture, async () => point = await fixture.FailurePoints.SetAsync(fixture.Server, InsertFails));
 
         await series.RunAsync(() => usesHandle ? point.ClearAsync() : fixture.FailurePoints.ClearAsync());
 
@@ -141,7 +141,7 @@ public sealed class HeldPointTests
         await using var tests = new TestSeries<Recovered>(() => new());
         var fixture = tests.Fixture;
         var series = new ClassSeries<Recovered>(tests, "Cleared");
-        await series.SetUpAsync(async () =>
+        await SetUpAsync(series, fixture, async () =>
         {
             await fixture.FailurePoints.SetAsync(fixture.Server, InsertFails);
             await Shop.SendAsync(fixture.Running, "DELETE /_admin/debug/failat");
@@ -156,6 +156,7 @@ public sealed class HeldPointTests
     public async Task A_point_of_the_startup_options_is_back_after_a_test_has_cleared_it()
     {
         await using var tests = new TestSeries<WithStartupPoint>(() => new());
+        await tests.Fixture.StartAsync();
         var (points, server) = (tests.Fixture.FailurePoints, tests.Fixture.Server);
 
         await tests.RunAsync(() => points.ClearAsync());
@@ -168,16 +169,24 @@ public sealed class HeldPointTests
         await tests.RunAsync(async () => Assert.Equal([InsertFails], await points.ListAsync(server)));
     }
 
+    /// <summary>Runs a set-up that declares the fixture.</summary>
+    private static Task SetUpAsync<TFixture>(ClassSeries<TFixture> series, TFixture fixture, Func<Task> setUpAsync)
+        where TFixture : SingleServerFixture => series.SetUpAsync(async () =>
+        {
+            await fixture.StartAsync();
+            await setUpAsync();
+        });
+
     private static async Task<bool> CanInsertAsync(SingleServerFixture fixture) =>
         (await fixture.Server.SendAsync(HttpMethod.Post, Orders, new JsonObject())).IsSuccess;
 
     private sealed class WithStartupPoint : SingleServerFixture
     {
         protected override SingleServerSpec Configure(SingleServerSpec spec) =>
-            Lab.SingleServer with { Options = StartupOptions.None.With("server.failure-point", InsertFails) };
+            spec with { Arangod = Lab.TestedArangod, Options = StartupOptions.None.With("server.failure-point", InsertFails) };
     }
 
-    private sealed class Recovered : Shop.OnSingleServer
+    private sealed class Recovered : Shop.Unverified
     {
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {
@@ -186,7 +195,7 @@ public sealed class HeldPointTests
         }
     }
 
-    private sealed class Broken : Shop.OnSingleServer
+    private sealed class Broken : Shop.Unverified
     {
         public FailurePoint Point { get; private set; } = null!;
 

@@ -265,7 +265,7 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
     [ObserveConnections]
     internal sealed class ObservedServer : SingleServerFixture
     {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { ResetData = true };
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
 
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {
@@ -278,13 +278,13 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
     private sealed class ObservedCluster : ClusterFixture
     {
         protected override ClusterSpec Configure(ClusterSpec spec) =>
-            Lab.Cluster with { Agents = 1, Coordinators = 2, FastFailover = false, ResetData = true };
+            spec with { Arangod = Lab.TestedArangod, Agents = 1, Coordinators = 2 };
     }
 
     [ObserveConnections]
     private sealed class ObservedAgency : AgencyFixture
     {
-        protected override AgencySpec Configure(AgencySpec spec) => Lab.Agency;
+        protected override AgencySpec Configure(AgencySpec spec) => spec with { Arangod = Lab.TestedArangod };
     }
 
     private sealed record Reply(HttpStatusCode Status, JsonNode? Body, string ErrorCounts)

@@ -28,7 +28,7 @@ public sealed class ClientPortTests
 
     internal abstract class MigratedShop(string query) : SingleServerFixture(ArangoMigration.FromAql(query))
     {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { Migrations = spec.Migrations };
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
     }
 
     internal sealed class AskedShop() : MigratedShop("RETURN 'asked'");
@@ -37,6 +37,6 @@ public sealed class ClientPortTests
 
     private sealed class OtherShop() : SingleServerFixture(ArangoMigration.FromAql("RETURN 'other'"))
     {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { Migrations = spec.Migrations };
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
     }
 }

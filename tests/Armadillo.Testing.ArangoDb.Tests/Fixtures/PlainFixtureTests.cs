@@ -48,21 +48,6 @@ public sealed class PlainFixtureTests
     }
 
     [Fact]
-    public async Task What_OnceAsync_creates_stays_and_what_its_caller_has_created_before_does_not()
-    {
-        await using var tests = new TestSeries<OneServer>(() => new());
-        var single = tests.Fixture;
-
-        await tests.RunAsync(async () =>
-        {
-            await single.Server.CreateCollectionAsync("own");
-            await single.OnceAsync("seed", token => single.Server.CreateCollectionAsync("seed", cancellationToken: token));
-        });
-
-        await tests.RunAsync(async () => Assert.Equal(["seed"], await single.MainDatabase.Requests.ListCollectionsAsync(default)));
-    }
-
-    [Fact]
     [Slow]
     public async Task A_driver_hits_a_point_at_a_discovered_endpoint_if_a_class_asks_for_the_points()
     {
@@ -84,7 +69,7 @@ public sealed class PlainFixtureTests
 
     [Fact]
     [Slow]
-    public async Task The_client_of_an_agency_hits_a_point_and_a_later_failure_names_its_write()
+    public async Task The_client_of_an_agency_hits_a_point()
     {
         await using var tests = new TestSeries<AgencyFixture>(() => new() { InitialSpec = Lab.Agency });
         AgencyPath owner = "locks/printer";
@@ -97,79 +82,6 @@ public sealed class PlainFixtureTests
             Assert.True(await tests.Fixture.Agency.WriteAsync([owner.Set("bob")]));
             Assert.False(await tests.Fixture.Agency.WriteAsync([owner.Set("eve")], [owner.Is("bob")]));
         });
-
-        var output = await tests.RunFailingAsync(async () => Assert.Null(await tests.Fixture.Agency.ReadAsync(owner)));
-        Assert.Matches("earlier tests have written to locks/printer.*ResetData", output);
-    }
-
-    [Fact]
-    public async Task A_failed_test_is_told_only_of_writes_that_have_stayed()
-    {
-        await using var tests = new TestSeries<Seeded>(() => new());
-        await tests.RunAsync(() => tests.Fixture.Server.CreateCollectionAsync("removed"));
-
-        var first = await tests.RunFailingAsync(async () =>
-        {
-            await tests.Fixture.Server.InsertAsync("orders", new JsonObject());
-            await FailAsync();
-        });
-
-        Assert.DoesNotContain("earlier tests", first, StringComparison.Ordinal);
-        Assert.DoesNotContain("earlier tests", await tests.RunFailingAsync(FailAsync), StringComparison.Ordinal);
-        Assert.Matches("earlier tests have written to _system.orders.*ResetData", await tests.RunFailingAsync(() => OrderAsync(tests)));
-
-        await using var cured = new TestSeries<Seeded>(() => new() { ResetData = true });
-        await cured.RunAsync(() => OrderAsync(cured));
-        await cured.RunAsync(() => OrderAsync(cured));
-
-        static async Task OrderAsync(TestSeries<Seeded> series)
-        {
-            await series.Fixture.Server.InsertAsync("orders", new JsonObject());
-            Assert.Single(await series.Fixture.Server.QueryAsync("FOR d IN orders RETURN d"));
-        }
-    }
-
-    [Theory]
-    [InlineData("Tests:LogSlices", "Never", 1)]
-    [InlineData("Tests:Leftovers", "Fail", 5)]
-    public async Task What_the_methods_create_is_removed_and_is_a_leftover_only_with_the_setting(string key, string value, int count)
-    {
-        const string Graph = """{"name":"social","edgeDefinitions":[{"collection":"knows","from":["people"],"to":["people"]}]}""";
-        await using var tests = new TestSeries<OneServer>(() => new() { Settings = { [key] = value } });
-        var single = tests.Fixture;
-
-        var (_, problems) = await tests.TryRunAsync(
-            async () =>
-            {
-                await single.Server.CreateCollectionAsync("orders");
-                await single.MainDatabase.CreateGraphAsync(JsonNode.Parse(Graph)!.AsObject());
-                await single.MainDatabase.SendAsync(HttpMethod.Post, "_api/collection", new JsonObject { ["name"] = "forgotten" });
-            },
-            [single]);
-
-        Assert.Equal(count, Assert.IsType<TestLeftoversException>(Assert.Single(problems)).Leftovers.Count);
-        await tests.RunAsync(async () => Assert.Empty(await single.MainDatabase.Requests.ListCollectionsAsync(CancellationToken.None)));
-    }
-
-    [Fact]
-    public async Task By_default_the_user_of_a_fresh_database_cannot_list_the_databases()
-    {
-        await using var tests = new TestSeries<OneServer>(() => new());
-
-        await tests.RunFailingAsync<TestDatabase>(async database =>
-            Assert.Equal(HttpStatusCode.Unauthorized, (await database.HttpClient.GetAsync("/_api/database")).StatusCode));
-    }
-
-    [Fact]
-    public async Task Only_a_test_that_is_refused_the_list_of_databases_is_told_the_setting_and_its_level()
-    {
-        await using var tests = new TestSeries<OneServer>(() => new());
-
-        var listing = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/database"));
-        var other = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/collection"));
-
-        Assert.Matches("hint: GET /_api/database got status 401.*ArangoDb:AllowListingDatabases.*level 2", listing);
-        Assert.DoesNotContain("hint:", other, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -280,8 +192,6 @@ public sealed class PlainFixtureTests
     public void A_response_may_be_deeper_than_its_deepest_document() =>
         Assert.NotNull(new ArangoResponse(201, new string('[', 70) + new string(']', 70), null).Json);
 
-    private static Task FailAsync() => throw new InvalidOperationException("on purpose");
-
     internal sealed record AsksForPoints(Cluster Cluster, WarmCluster Warm, IFailurePoints Points);
 
     [ObserveConnections]
@@ -293,7 +203,7 @@ public sealed class PlainFixtureTests
     {
         public Dictionary<string, string?> Settings { get; } = [];
 
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer;
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
 
         protected override void ConfigureServices(IServiceCollection services) =>
             services.AddArmadilloConfiguration(new ConfigurationBuilder().AddInMemoryCollection(Settings).Build(), "the test");
@@ -301,12 +211,12 @@ public sealed class PlainFixtureTests
 
     internal sealed class Cluster : ClusterFixture
     {
-        protected override ClusterSpec Configure(ClusterSpec spec) => Lab.Cluster with { Agents = 1, FastFailover = false };
+        protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1 };
     }
 
     internal sealed class WarmCluster : ClusterFixture
     {
-        protected override ClusterSpec Configure(ClusterSpec spec) => Lab.Cluster with { Agents = 1, DbServers = 1, FastFailover = false };
+        protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1, DbServers = 1 };
 
         protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(
             options => (options.KeepWarm, options.IsCi, options.ReservedMemoryPerInstance) = (TimeSpan.FromMinutes(2), false, 1));
@@ -314,11 +224,6 @@ public sealed class PlainFixtureTests
 
     private sealed class Seeded : OneServer
     {
-        public bool ResetData { get; init; }
-
-        protected override SingleServerSpec Configure(SingleServerSpec spec) =>
-            Lab.SingleServer with { AllowListingDatabases = true, ResetData = ResetData };
-
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
             Server.CreateCollectionAsync("orders", cancellationToken: cancellationToken);
     }

@@ -87,6 +87,7 @@ public sealed class TransportTests
     [ObserveConnections]
     private sealed class Observed : SingleServerFixture
     {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { Http2 = true, UnixSockets = true };
+        protected override SingleServerSpec Configure(SingleServerSpec spec) =>
+            spec with { Arangod = Lab.TestedArangod, Http2 = true, UnixSockets = true };
     }
 }

@@ -75,7 +75,7 @@ public sealed class ArangoProtocolTests
             "UPSERT { :name : @ } INSERT { :n : @ } UPDATE { :note : @ } IN #users",
             "INSERT { :name : @ , :home : { :city : @ } } INTO #users",
         ];
-        for (var seed = 0; seed < 400; seed++)
+        for (var seed = 0; seed < Matrix.Choose(usual: 100, inMatrix: 400); seed++)
         {
             var template = templates[seed % templates.Length];
 

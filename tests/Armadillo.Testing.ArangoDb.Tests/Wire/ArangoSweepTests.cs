@@ -249,7 +249,7 @@ public sealed class ObservedShop : IAsyncLifetime
     private sealed class Observed : SingleServerFixture
     {
         protected override SingleServerSpec Configure(SingleServerSpec spec) =>
-            spec with { Arangod = Lab.TestedArangod, ResetData = true };
+            spec with { Arangod = Lab.TestedArangod };
 
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {

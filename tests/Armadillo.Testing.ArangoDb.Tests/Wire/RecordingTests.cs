@@ -72,11 +72,11 @@ public sealed class RecordingTests
     [ObserveConnections]
     private sealed class ObservedCluster : ClusterFixture
     {
-        protected override ClusterSpec Configure(ClusterSpec spec) => Lab.Cluster with { Agents = 1, FastFailover = false };
+        protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1 };
     }
 
     private sealed class PlainServer : SingleServerFixture
     {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer;
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
     }
 }

@@ -28,6 +28,7 @@ public sealed class PlainServerResetTests
     public async Task An_application_can_be_restarted_after_each_test()
     {
         await using var tests = new TestSeries<Forgetful>(() => new Forgetful());
+        await tests.Fixture.StartAsync();
         var (application, other) = (tests.Fixture["app"].ProcessId, tests.Fixture["other"].ProcessId);
 
         Assert.Equal("", await tests.RunAsync(() => Assert.Equal(application, tests.Fixture["app"].ProcessId)));

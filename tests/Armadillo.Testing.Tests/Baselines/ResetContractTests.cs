@@ -17,6 +17,7 @@ public sealed class ResetContractTests : IAsyncLifetime
     [Fact]
     public async Task The_fast_path_restarts_nothing_and_says_nothing()
     {
+        await System.StartAsync();
         var (names, processes) = (System.Files.Names, GetProcesses());
 
         Assert.Equal("", await _tests.RunAsync(() => System.Files.Write("row-1")));
@@ -31,6 +32,7 @@ public sealed class ResetContractTests : IAsyncLifetime
     [InlineData("failing", "slow reset of files: the fast reset failed: the disk is gone")]
     public async Task The_slow_path_says_why_and_restarts_only_the_dependents(string name, string expected)
     {
+        await System.StartAsync();
         var (names, topology) = (System.Files.Names, System.Topology);
         var (application, other) = (System["app"].ProcessId, System["other"].ProcessId);
 
@@ -60,6 +62,7 @@ public sealed class ResetContractTests : IAsyncLifetime
     [Fact]
     public async Task Applications_are_restarted_after_their_server_was()
     {
+        await System.StartAsync();
         var (names, application) = (System.Files.Names, System["app"].ProcessId);
 
         var output = await _tests.RunAsync(async () =>
@@ -117,6 +120,7 @@ public sealed class ResetContractTests : IAsyncLifetime
     public async Task What_the_reset_of_one_server_waits_for_is_undone_on_the_others()
     {
         await using var tests = new TestSeries<Pipeline>(() => new Pipeline());
+        await tests.Fixture.StartAsync();
         var files = tests.Fixture.GetServer<FileServer>();
 
         await tests.RunAsync(() => tests.Fixture.WhileResetting = () => files.Write("row-result"));
@@ -141,33 +145,6 @@ public sealed class ResetContractTests : IAsyncLifetime
 
         Assert.Equal(["files: - seed", "files: + missed"], Assert.IsType<ResetVerificationException>(Assert.Single(problems)).Differences);
         await _tests.RunAsync(() => Assert.DoesNotContain("missed", System.Files.Names));
-    }
-
-    [Fact]
-    public async Task A_fixture_in_a_field_of_another_fixture_is_reset_although_the_test_never_touches_it()
-    {
-        var files = System.Files;
-
-        var (_, problems) = await _tests.TryRunAsync(() => Task.Run(() => files.Write("row-1")), [new Holder(System)]);
-
-        Assert.Empty(problems);
-        Assert.DoesNotContain("row-1", files.Names);
-    }
-
-    [Fact]
-    public async Task Tests_that_use_a_fixture_without_asking_for_it_take_turns_and_find_the_baseline()
-    {
-        var names = System.Files.Names;
-
-        var results = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => _tests.TryRunAsync(
-            () => Task.Run(() =>
-            {
-                Assert.Equal(names, System.Files.Names);
-                System.Files.Write("row-1");
-            }),
-            [])));
-
-        Assert.All(results, result => Assert.Empty(result.Problems));
     }
 
     [Fact]
@@ -199,10 +176,12 @@ public sealed class ResetContractTests : IAsyncLifetime
     {
         await _tests.DisposeAsync();
         _tests = new TestSeries<FileSystem>(create);
+        await System.StartAsync();
     }
 
     private async Task ExpectFreshTopologyAsync(string name, string reason)
     {
+        await System.StartAsync();
         var topology = System.Topology;
 
         var output = await _tests.RunAsync(() => System.Files.Write(name));
@@ -247,6 +226,4 @@ public sealed class ResetContractTests : IAsyncLifetime
                 Task.FromResult<IReadOnlyList<string>>([]);
         }
     }
-
-    private sealed record Holder(FileSystem Servers);
 }

@@ -26,6 +26,7 @@ public sealed class CallbackServerTests
         var stub = new Stub();
         var client = new ServerSpec("sh", "-c", "echo \"$0\"; sleep 1000", "{stub:connectionString}") { Name = "client" };
         await using var tests = new TestSeries<Servers>(() => new Servers(client, stub.Spec));
+        await tests.Fixture.StartAsync();
         var server = tests.Fixture["stub"];
         var connectionString = server.Access["connectionString"];
 
@@ -60,6 +61,7 @@ public sealed class CallbackServerTests
     public async Task Its_connections_are_disturbed_and_what_it_cannot_do_is_refused_by_name()
     {
         await using var tests = new TestSeries<Servers>(() => new Servers(new Stub().Spec));
+        await tests.Fixture.StartAsync();
         var server = tests.Fixture["stub"];
 
         await tests.RunAsync(async () =>
@@ -86,6 +88,7 @@ public sealed class CallbackServerTests
                 : started with { Values = new Dictionary<string, string> { ["connectionString"] = "Name=stub" } },
         };
         await using var tests = new TestSeries<Servers>(() => new Servers(stub.Spec));
+        await tests.Fixture.StartAsync();
         var server = tests.Fixture["stub"];
 
         await tests.RunAsync(async () =>

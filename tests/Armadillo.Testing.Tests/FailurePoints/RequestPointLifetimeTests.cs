@@ -169,8 +169,16 @@ public sealed class RequestPointLifetimeTests
         var stub = tests.Fixture;
         var broken = new ClassSeries<ObservedStub>(tests, "Broken");
         var other = new ClassSeries<ObservedStub>(tests, "Other");
-        await broken.SetUpAsync(() => stub.Server.FailurePoints.SetAsync(_charges, HttpErrors.Status(503)));
-        await other.SetUpAsync(async () => Assert.Equal("200 ok", await stub.PostAsync("/charges")));
+        await broken.SetUpAsync(async () =>
+        {
+            await stub.StartAsync();
+            await stub.Server.FailurePoints.SetAsync(_charges, HttpErrors.Status(503));
+        });
+        await other.SetUpAsync(async () =>
+        {
+            await stub.StartAsync();
+            Assert.Equal("200 ok", await stub.PostAsync("/charges"));
+        });
 
         for (var round = 0; round < 2; round++)
         {

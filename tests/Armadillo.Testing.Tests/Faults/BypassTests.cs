@@ -19,7 +19,7 @@ public sealed class BypassTests : IAsyncLifetime
     /// <summary>Connects, from a child process, to the port that it is told later, as to an address that a peer advertises.</summary>
     private Instance Learner => Topology["learner"];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public Task InitializeAsync() => _series.Fixture.StartAsync();
 
     public Task DisposeAsync() => _series.DisposeAsync().AsTask();
 

@@ -13,7 +13,7 @@ public sealed class ConnectionFaultTests : IAsyncLifetime
 
     private IFaults Faults => _series.Fixture.Topology.Faults;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public Task InitializeAsync() => _series.Fixture.StartAsync();
 
     public Task DisposeAsync() => _series.DisposeAsync().AsTask();
 

@@ -10,6 +10,7 @@ public sealed class FixtureFaultTests
     public async Task A_request_that_does_not_pass_in_time_never_arrives()
     {
         await using var series = new TestSeries<Distant>(static () => new Distant(TimeSpan.FromHours(1)));
+        await series.Fixture.StartAsync();
         using var client = await EchoClient.ConnectAsync(series.Fixture["echo"].ClientEndpoint);
 
         await series.RunAsync(() => client.SendAsync("late"));
@@ -22,6 +23,7 @@ public sealed class FixtureFaultTests
     public async Task A_connection_survives_when_its_requests_pass_in_time()
     {
         await using var series = new TestSeries<Distant>(static () => new Distant(TimeSpan.FromMilliseconds(50)));
+        await series.Fixture.StartAsync();
         using var client = await EchoClient.ConnectAsync(series.Fixture["echo"]);
 
         await series.RunAsync(() => client.SendAsync("x"));

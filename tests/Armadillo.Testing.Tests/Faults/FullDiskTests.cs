@@ -161,6 +161,7 @@ public sealed class FullDiskTests
     public async Task The_cleanup_ends_a_forgotten_fault_before_it_starts_and_resets_the_server()
     {
         await using var series = new TestSeries<Writer>(static () => new Writer());
+        await series.Fixture.StartAsync();
         var (topology, server) = (series.Fixture.Topology, series.Fixture["writer"]);
 
         var output = await series.RunAsync(async () =>

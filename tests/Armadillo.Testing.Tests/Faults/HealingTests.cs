@@ -63,6 +63,7 @@ public sealed class HealingTests
     public async Task An_application_does_not_work_off_what_a_suspension_has_held_after_the_reset(string suspended)
     {
         await using var series = new TestSeries<Ordering>(static () => new Ordering());
+        await series.Fixture.StartAsync();
         var app = series.Fixture["app"];
         var process = app.LastProcess;
 

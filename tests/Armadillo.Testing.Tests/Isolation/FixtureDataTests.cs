@@ -36,24 +36,6 @@ public sealed class FixtureDataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Properties_set_in_OnStartedAsync_are_copied_to_equal_fixtures_that_share_the_topology()
-    {
-        using var entered = _run.Enter();
-        await using var first = new Stateful(_root);
-        await using var second = new Stateful(_root);
-        await ((ITopologyFixture)first).StartAsync();
-        await ((ITopologyFixture)second).StartAsync();
-        Assert.Same(first.Topology, second.Topology);
-        Assert.Equal("client of 1", second.Client);
-        await CrashAsync(first);
-
-        var scope = await _run.BeginAsync(new FakeTest("later"), typeof(object), [second], []);
-
-        Assert.Equal(("client of 2", "client of 2"), (first.Client, second.Client));
-        Assert.Empty(await scope.EndAsync(TestOutcome.Passed, null));
-    }
-
-    [Fact]
     public async Task A_fresh_topology_after_a_crash_has_the_data_of_all_its_fixtures()
     {
         using var entered = _run.Enter();
@@ -131,19 +113,6 @@ public sealed class FixtureDataTests : IAsyncLifetime
         protected override Task OnStartedAsync(CancellationToken cancellationToken)
         {
             Create("invoices");
-            return Task.CompletedTask;
-        }
-    }
-
-    private sealed class Stateful(string root) : Shop(root)
-    {
-        private static int _starts;
-
-        public string? Client { get; private set; }
-
-        protected override Task OnStartedAsync(CancellationToken cancellationToken)
-        {
-            Client = $"client of {++_starts}";
             return Task.CompletedTask;
         }
     }

@@ -106,14 +106,12 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_failed_cleanup_fails_the_test_and_makes_the_topology_unusable()
+    public async Task A_failed_cleanup_fails_the_test_and_with_FailFast_makes_the_topology_unusable()
     {
         using var entered = _run.Enter();
         var marker = Path.Combine(_root, "started");
-        var fixture = await StartAsync(Shell("once", $"[ -e {marker} ] && exit 3; touch {marker}; echo up; exec sleep 1000") with
-        {
-            Readiness = Condition.LogLine("^up$"),
-        });
+        var once = Shell("once", $"[ -e {marker} ] && exit 3; touch {marker}; echo up; exec sleep 1000");
+        var fixture = await StartAsync(o => o.AfterCrash = CrashBehavior.FailFast, once with { Readiness = Condition.LogLine("^up$") });
         var scope = await BeginAsync("kills", fixture);
         await fixture.Topology["once"].KillAsync();
 

@@ -83,7 +83,7 @@ public sealed class LinkEffectTests : IAsyncLifetime
     public async Task A_reset_in_place_of_data_is_delayed_like_data()
     {
         await _ends.DelayAsync(500);
-        await _ends.ApplyAsync(() => new CutEffect(0, LinkChunkKind.Reset), Requests);
+        await _ends.ApplyAsync(() => new CutEffect(0, LinkChunkKind.Reset), LinkEnds.Requests);
         await SendAsync(_caller, "never");
 
         Advance(499);

@@ -174,7 +174,7 @@ public sealed class DeclarationTests
     private sealed class WithoutInference : Library
     {
         protected override void ConfigureServices(IServiceCollection services) =>
-            services.Configure<TestOptions>(options => options.Inference = InferenceMode.Off);
+            services.UseLevel1().Configure<TestOptions>(options => options.Inference = InferenceMode.Off);
     }
 
     private sealed class Catalog : Library

@@ -5,6 +5,7 @@ namespace Armadillo.Testing.Tests.TestBeds;
 public sealed class PoolSchedulerTests
 {
     [Fact]
+    [Slow]
     public void Every_class_ends_on_servers_that_it_may_use_and_the_limits_hold()
     {
         var seenCommands = new HashSet<Type>();

@@ -24,6 +24,8 @@ public sealed class SharedTestBedsTests : IAsyncLifetime
         await using var alsoNorth = new Named(_root, "north");
         await using var south = new Named(_root, "south");
 
+        await Task.WhenAll(north.StartAsync(), alsoNorth.StartAsync(), south.StartAsync());
+
         Assert.Same(north.Topology, alsoNorth.Topology);
         Assert.Equal("south", south.Services.GetRequiredService<Tenant>().Name);
     }
@@ -36,6 +38,8 @@ public sealed class SharedTestBedsTests : IAsyncLifetime
         await using var alsoNorth = new Named(_root, "north") { UsesFactory = true };
         await using var south = new Named(_root, "south") { UsesFactory = true };
 
+        await Task.WhenAll(north.StartAsync(), alsoNorth.StartAsync(), south.StartAsync());
+
         Assert.Same(north.Topology, alsoNorth.Topology);
         Assert.Equal("south", south.Services.GetRequiredService<Tenant>().Name);
     }
@@ -46,6 +50,8 @@ public sealed class SharedTestBedsTests : IAsyncLifetime
         using var entered = _run.Enter();
         await using var one = new Holding(_root);
         await using var other = new Holding(_root);
+
+        await Task.WhenAll(one.StartAsync(), other.StartAsync());
 
         Assert.Same(one.Messages, one.Services.GetRequiredService<List<string>>());
         Assert.Same(other.Messages, other.Services.GetRequiredService<List<string>>());

@@ -52,6 +52,7 @@ public sealed class LeaderStateTests
         var elected = Condition.When("it leads", (context, _) =>
             new((context.Target.Name == "node-1" && Interlocked.Decrement(ref refusals) < 0, "")));
         await using var tests = Create(Electorate.Create() with { Leader = elected });
+        await tests.Fixture.StartAsync();
         var topology = tests.Fixture.Topology;
 
         await tests.RunAsync(async () =>
@@ -68,6 +69,7 @@ public sealed class LeaderStateTests
     public async Task A_cluster_that_had_no_leader_needs_none_afterwards()
     {
         await using var tests = Create(Electorate.Create() with { Leader = Condition.FileHasContent("missing") });
+        await tests.Fixture.StartAsync();
         var topology = tests.Fixture.Topology;
 
         Assert.Equal("", await tests.RunAsync(() => { }));

@@ -1,6 +1,6 @@
 using Armadillo.Testing.Inference;
 
-namespace Armadillo.Testing.Tests.RunOnce;
+namespace Armadillo.Testing.Tests.Level1.RunOnce;
 
 /// <summary>In each set-up, a call of the delegate stands for a request.</summary>
 public sealed class WorkLocatorTests

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 
-namespace Armadillo.Testing.Tests.RunOnce;
+namespace Armadillo.Testing.Tests.Level1.RunOnce;
 
 /// <summary>Ways in which set-ups use static fields. Each class is run by one test, because its state cannot be reset.</summary>
 [SuppressMessage("Performance", "CA1810", Justification = "An explicit static constructor runs at a known moment.")]

@@ -2,16 +2,17 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.TestLifetime.SetUps;
 using Armadillo.Testing.Tests.Baselines;
-using OneServer = Armadillo.Testing.ArangoDb.Tests.Fixtures.PlainFixtureTests.OneServer;
+using OneServer = Armadillo.Testing.ArangoDb.Tests.Level1.WithoutResetTests.OneServer;
 
-namespace Armadillo.Testing.ArangoDb.Tests.Cleanup;
+namespace Armadillo.Testing.ArangoDb.Tests.Level1;
 
 /// <summary>The leftover check beside the set-ups and tests of other classes, on a server without a reset.</summary>
 public sealed class OverlapTests : IAsyncLifetime
 {
     private readonly TaskCompletionSource _testRuns = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private TestSeries<OneServer> Tests { get; } = new(() => new());
+    private TestSeries<OneServer> Tests { get; } =
+        new(() => new(), new AssemblyRun(static _ => { }, configure: services => services.UseLevel1()));
 
     private TestDatabase Database => Tests.Fixture.MainDatabase;
 

@@ -1,8 +1,8 @@
-using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Tests.Baselines;
+using Armadillo.Testing.Tests.Ownership;
 
-namespace Armadillo.Testing.Tests.Ownership;
+namespace Armadillo.Testing.Tests.Level1;
 
 /// <summary>What an equal fixture gets, with inference, from the <c>OnStartedAsync</c> of the first one.</summary>
 public sealed class FixtureObjectTests
@@ -33,6 +33,24 @@ public sealed class FixtureObjectTests
         return fixture.Users;
     });
 
+    [Fact]
+    public async Task Assigned_properties_are_copied_to_equal_fixtures_also_after_a_crash()
+    {
+        await using var tests = new TestSeries<Stateful>(() => new(), Library.CreateRun(InferenceMode.On));
+        var first = tests.Fixture;
+        await using var second = tests.Create(() => new());
+        await tests.RunAsync(() => Task.Run(() => Assert.Equal("client of 1", second.Client)), [first, second]);
+        Assert.Same(first.Topology, second.Topology);
+
+        await tests.TryRunFailingAsync(async () =>
+        {
+            await first.Topology.Instances[0].SignalAsync(ProcessSignal.Kill);
+            await first.Topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token));
+        });
+
+        await tests.RunAsync(() => Task.Run(() => Assert.Equal(("client of 2", "client of 2"), (first.Client, second.Client))), [second]);
+    }
+
     private static async Task CheckAsync<TFixture>(bool sharesServers, Func<TFixture, object?> getObject)
         where TFixture : Library, new()
     {
@@ -51,7 +69,7 @@ public sealed class FixtureObjectTests
         where TFixture : Library, new()
     {
         var warnings = new List<string>();
-        await using var tests = new TestSeries<TFixture>(() => new(), new AssemblyRun(static _ => { }) { Warn = warnings.Add });
+        await using var tests = new TestSeries<TFixture>(() => new(), Library.CreateRun(InferenceMode.On, warnings.Add));
         await using var second = tests.Create(() => new());
 
         var (_, problems) = await tests.TryRunAsync(
@@ -60,6 +78,15 @@ public sealed class FixtureObjectTests
         Assert.Empty(problems);
         Assert.Same(getObject(tests.Fixture), getObject(second));
         Assert.Contains("refers to the fixture of the first class", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    private sealed class Stateful : Library
+    {
+        private static int _starts;
+
+        public string? Client { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Client = $"client of {++_starts}");
     }
 
     private sealed record Repository(Library Fixture);

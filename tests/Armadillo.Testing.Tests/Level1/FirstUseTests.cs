@@ -1,31 +1,14 @@
-using System.Diagnostics;
-using System.Reflection;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Tests.Isolation;
 using Armadillo.Testing.Tests.Processes;
+using Armadillo.Testing.Tests.TestLifetime;
 using static Armadillo.Testing.Tests.Shells;
 
-namespace Armadillo.Testing.Tests.TestLifetime;
+namespace Armadillo.Testing.Tests.Level1;
 
 /// <summary>Fixtures that tests reach without asking for them, and fixtures that no test reaches.</summary>
-public sealed class FirstUseTests : IAsyncLifetime
+public sealed class FirstUseTests() : ShellRunTestBase(static services => services.UseLevel1())
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-first-use-").FullName;
-    private readonly List<string> _warnings = [];
-    private readonly List<ShellFixture> _fixtures = [];
-    private readonly AssemblyRun _run;
-
-    public FirstUseTests() => _run = new AssemblyRun(static _ => { }) { Warn = _warnings.Add };
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        await Task.WhenAll(_fixtures.Select(fixture => fixture.StopAsync()));
-        await _run.DisposeAsync();
-        Directory.Delete(_root, recursive: true);
-    }
-
     [Fact]
     public async Task Two_tests_that_use_two_fixtures_in_opposite_order_both_pass()
     {
@@ -104,10 +87,10 @@ public sealed class FirstUseTests : IAsyncLifetime
 
         await RunTestAsync<Orders>([], () => Task.FromResult(tied.Topology));
         await tied.StopAsync();
-        Assert.Empty(_warnings);
+        Assert.Empty(Warnings);
         await untied.StopAsync();
 
-        Assert.Contains("no test could be tied to it", Assert.Single(_warnings), StringComparison.Ordinal);
+        Assert.Contains("no test could be tied to it", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -117,23 +100,9 @@ public sealed class FirstUseTests : IAsyncLifetime
         await topology["forgotten"].SignalAsync(ProcessSignal.Kill);
         await Workbench.WaitUntilAsync(() => topology.CrashReports.FirstUnaccepted is not null, "the crash was not noticed");
 
-        var error = await Assert.ThrowsAsync<InstanceCrashedException>(() => _run.DisposeAsync().AsTask());
+        var error = await Assert.ThrowsAsync<InstanceCrashedException>(() => Run.DisposeAsync().AsTask());
 
         Assert.Equal("forgotten", error.Report.Instance);
-    }
-
-    [Fact]
-    public async Task Disposing_a_fixture_ends_its_start()
-    {
-        var launched = Path.Combine(_root, "launched");
-        var neverReady = Shell("slow", $"touch {launched}; exec sleep 1000") with { Readiness = Condition.LogLine("never") };
-        var fixture = CreateFixture(neverReady);
-        var start = fixture.StartAsync();
-        await Workbench.WaitUntilAsync(() => File.Exists(launched), "the server was not launched");
-
-        await fixture.StopAsync();
-
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
     }
 
     [Fact]
@@ -152,59 +121,7 @@ public sealed class FirstUseTests : IAsyncLifetime
         Assert.DoesNotContain("cleaned up", test.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_reset_that_needs_fresh_servers_names_its_own_reason()
-    {
-        var fixture = CreateFixture(Shell("kept", "exec sleep 1000"), Shell("removed", "exec sleep 1000"));
-
-        var problems = await RunTestAsync<Orders>([fixture], async () =>
-        {
-            fixture.Topology.Events.Append(new Note("the next test gets a fresh topology: an earlier event"));
-            await fixture.Topology.RemoveInstanceAsync(fixture.Topology["removed"]);
-            await fixture.ResetAsync();
-        });
-
-        Assert.Contains("cannot be reset: removed was removed.", Assert.Single(problems).Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void What_a_debugger_shows_of_a_fixture_starts_nothing()
-    {
-        var fixture = CreateFixture("watched");
-        var proxy = typeof(ShellFixture).BaseType!.GetCustomAttribute<DebuggerTypeProxyAttribute>()!.ProxyTypeName;
-        var view = Activator.CreateInstance(Type.GetType(proxy)!.MakeGenericType(typeof(ShellSpec)), fixture)!;
-
-        var values = view.GetType().GetProperties().Select(property => property.GetValue(view)?.ToString()).ToList();
-
-        Assert.Equal(["Created", null], values);
-        Assert.Empty(Directory.GetFileSystemEntries(_root));
-    }
-
     private static TaskCompletionSource CreateSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    private ShellFixture CreateFixture(string name) => CreateFixture(Shell(name, "exec sleep 1000"));
-
-    private ShellFixture CreateFixture(params InstanceSpec[] instances)
-    {
-        using var entered = _run.Enter();
-        _fixtures.Add(new ShellFixture(_root, instances) { Options = static options => options.FailureBundles = false });
-        return _fixtures[^1];
-    }
-
-    /// <summary>Returns the exception of the body and what the cleanup has found.</summary>
-    private Task<IReadOnlyList<Exception>> RunTestAsync<TClass>(object[] arguments, Func<Task> body, FakeTest? test = null) =>
-        Task.Run<IReadOnlyList<Exception>>(async () =>
-        {
-            using var entered = _run.Enter();
-            var scope = await _run.BeginAsync(test ?? new FakeTest(typeof(TClass).Name), typeof(TClass), arguments, []);
-            scope.Enter();
-            if (await Record.ExceptionAsync(() => Task.Run(body)) is { } failure)
-            {
-                return [failure, .. await scope.EndAsync(TestOutcome.Failed, failure)];
-            }
-
-            return await scope.EndAsync(TestOutcome.Passed, failure: null);
-        });
 
     private sealed class Orders;
 

@@ -2,7 +2,7 @@ using System.Reflection;
 using Armadillo.Testing.CompiledCode;
 using Armadillo.Testing.Inference;
 
-namespace Armadillo.Testing.Tests.RunOnce;
+namespace Armadillo.Testing.Tests.Level1.RunOnce;
 
 public sealed class GuardWatchTests
 {

@@ -1,0 +1,132 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Tests.Fixtures;
+using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.ArangoDb.Tests.Level1;
+
+/// <summary>Plain fixtures at level 1, which have the leftover check instead of a reset, and whose users cannot list databases.</summary>
+public sealed class WithoutResetTests
+{
+    [Fact]
+    public async Task What_OnceAsync_creates_stays_and_what_its_caller_has_created_before_does_not()
+    {
+        await using var tests = new TestSeries<OneServer>(() => new());
+        var single = tests.Fixture;
+
+        await tests.RunAsync(async () =>
+        {
+            await single.Server.CreateCollectionAsync("own");
+            await single.OnceAsync("seed", token => single.Server.CreateCollectionAsync("seed", cancellationToken: token));
+        });
+
+        await tests.RunAsync(async () => Assert.Equal(["seed"], await single.MainDatabase.Requests.ListCollectionsAsync(default)));
+    }
+
+    [Fact]
+    public async Task A_failed_test_is_told_only_of_writes_that_have_stayed()
+    {
+        await using var tests = new TestSeries<Seeded>(() => new());
+        await tests.RunAsync(() => tests.Fixture.Server.CreateCollectionAsync("removed"));
+
+        var first = await tests.RunFailingAsync(async () =>
+        {
+            await tests.Fixture.Server.InsertAsync("orders", new JsonObject());
+            await FailAsync();
+        });
+
+        Assert.DoesNotContain("earlier tests", first, StringComparison.Ordinal);
+        Assert.DoesNotContain("earlier tests", await tests.RunFailingAsync(FailAsync), StringComparison.Ordinal);
+        Assert.Matches("earlier tests have written to _system.orders.*ResetData", await tests.RunFailingAsync(() => OrderAsync(tests)));
+
+        await using var cured = new TestSeries<Seeded>(() => new() { ResetData = true });
+        await cured.RunAsync(() => OrderAsync(cured));
+        await cured.RunAsync(() => OrderAsync(cured));
+
+        static async Task OrderAsync(TestSeries<Seeded> series)
+        {
+            await series.Fixture.Server.InsertAsync("orders", new JsonObject());
+            Assert.Single(await series.Fixture.Server.QueryAsync("FOR d IN orders RETURN d"));
+        }
+    }
+
+    [Theory]
+    [InlineData("Tests:LogSlices", "Never", 1)]
+    [InlineData("Tests:Leftovers", "Fail", 5)]
+    public async Task What_the_methods_create_is_removed_and_is_a_leftover_only_with_the_setting(string key, string value, int count)
+    {
+        const string Graph = """{"name":"social","edgeDefinitions":[{"collection":"knows","from":["people"],"to":["people"]}]}""";
+        await using var tests = new TestSeries<OneServer>(() => new() { Settings = { [key] = value } });
+        var single = tests.Fixture;
+
+        var (_, problems) = await tests.TryRunAsync(
+            async () =>
+            {
+                await single.Server.CreateCollectionAsync("orders");
+                await single.MainDatabase.CreateGraphAsync(JsonNode.Parse(Graph)!.AsObject());
+                await single.MainDatabase.SendAsync(HttpMethod.Post, "_api/collection", new JsonObject { ["name"] = "forgotten" });
+            },
+            [single]);
+
+        Assert.Equal(count, Assert.IsType<TestLeftoversException>(Assert.Single(problems)).Leftovers.Count);
+        await tests.RunAsync(async () => Assert.Empty(await single.MainDatabase.Requests.ListCollectionsAsync(CancellationToken.None)));
+    }
+
+    [Fact]
+    public async Task The_user_of_a_fresh_database_cannot_list_the_databases()
+    {
+        await using var tests = new TestSeries<OneServer>(() => new());
+
+        await tests.RunFailingAsync<TestDatabase>(async database =>
+            Assert.Equal(HttpStatusCode.Unauthorized, (await database.HttpClient.GetAsync("/_api/database")).StatusCode));
+    }
+
+    [Fact]
+    public async Task Only_a_test_that_is_refused_the_list_of_databases_is_told_the_setting_and_its_level()
+    {
+        await using var tests = new TestSeries<OneServer>(() => new());
+
+        var listing = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/database"));
+        var other = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/collection"));
+
+        Assert.Matches("hint: GET /_api/database got status 401.*ArangoDb:AllowListingDatabases.*level 2", listing);
+        Assert.DoesNotContain("hint:", other, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failed_test_is_told_what_earlier_tests_have_written_to_an_agency()
+    {
+        await using var tests = new TestSeries<OneAgent>(() => new());
+        await tests.RunAsync(() => tests.Fixture.Agency.SetAsync("locks/printer", "ann"));
+
+        var output = await tests.RunFailingAsync(async () => Assert.Null(await tests.Fixture.Agency.ReadAsync("locks/printer")));
+
+        Assert.Matches("earlier tests have written to locks/printer.*ResetData", output);
+    }
+
+    private static Task FailAsync() => throw new InvalidOperationException("on purpose");
+
+    internal class OneServer : PlainFixtureTests.OneServer
+    {
+        protected override void ConfigureServices(IServiceCollection services) => base.ConfigureServices(services.UseLevel1());
+    }
+
+    private sealed class Seeded : OneServer
+    {
+        public bool ResetData { get; init; }
+
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => base.Configure(spec) with { ResetData = ResetData };
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            Server.CreateCollectionAsync("orders", cancellationToken: cancellationToken);
+    }
+
+    private sealed class OneAgent : AgencyFixture
+    {
+        protected override AgencySpec Configure(AgencySpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1 };
+
+        protected override void ConfigureServices(IServiceCollection services) => services.UseLevel1();
+    }
+}

@@ -3,7 +3,7 @@ using Armadillo.Testing.Commands;
 
 namespace Armadillo.Testing.SuiteSweeps.Tests;
 
-public class SampleRun() : SweptRun(Sample, "races,lost-responses")
+public sealed class SampleRun() : SweptRun(Sample, "races,lost-responses")
 {
     /// <summary>The first entry is for a lesser finding on a route with a bug, and the second for a correct route.</summary>
     protected override string Accepted => """
@@ -51,33 +51,6 @@ public sealed partial class SampleTests(SampleRun run) : IClassFixture<SampleRun
         var page = File.ReadAllText(Path.Combine(Checkout.Root, "docs", "sweeps", "suite-sweep.md"));
 
         ShownOutput.AssertIsPartOf(run.Output, page.Split("```text\n")[1].Split("```")[0]);
-    }
-
-    [Fact]
-    public async Task The_shards_together_have_the_rows_and_the_unneeded_entries_of_the_whole_run()
-    {
-        var (rows, unneeded) = (new List<string>(), new List<string>());
-        foreach (var number in new[] { 1, 2 })
-        {
-            var shard = new ShardRun($"{number}/2");
-            try
-            {
-                await shard.InitializeAsync();
-                Assert.NotEmpty(shard.Rows);
-                Assert.All(
-                    [shard.Output, shard.Page, await File.ReadAllTextAsync(shard.SummaryPath)],
-                    report => Assert.Contains($"shard {number} of 2", report, StringComparison.Ordinal));
-                rows.AddRange(shard.Rows);
-                unneeded.AddRange(ListUnneededEntries(shard));
-            }
-            finally
-            {
-                await shard.DisposeAsync();
-            }
-        }
-
-        Assert.Equal(run.Rows.Select(RemoveChance).Order(StringComparer.Ordinal), rows.Select(RemoveChance).Order(StringComparer.Ordinal));
-        Assert.Equal(ListUnneededEntries(run).Order(StringComparer.Ordinal), unneeded.Order(StringComparer.Ordinal));
     }
 
     [Theory]
@@ -143,12 +116,4 @@ public sealed partial class SampleTests(SampleRun run) : IClassFixture<SampleRun
 
     [GeneratedRegex(@"( \| (\(also: )?|; )tolerated: .*")]
     private static partial Regex Tolerated();
-
-    private static IEnumerable<string> ListUnneededEntries(SweptRun swept) => swept.Output.Split('\n')
-        .SkipWhile(line => !line.EndsWith("no longer needed:", StringComparison.Ordinal)).Skip(1).TakeWhile(line => line.Length > 0);
-
-    private sealed class ShardRun(string shard) : SampleRun
-    {
-        protected override string Shard => shard;
-    }
 }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using NUnit.Framework;
 
-[assembly: ArmadilloTests]
+[assembly: AssemblyWideFixture(typeof(Scenarios.ClubDatabase))]
 [assembly: Parallelizable(ParallelScope.Fixtures)]
 [assembly: LevelOfParallelism(2)]
 
@@ -19,7 +19,7 @@ public sealed class ClubDatabase() : PostgresFixture(SqlMigration.FromFile("sche
 /// <summary>Each test starts its own application, and stops it before its end.</summary>
 public abstract class ClubTests
 {
-    protected static ClubDatabase Postgres { get; } = new();
+    protected static ClubDatabase Postgres => AssemblyWideFixture.Get<ClubDatabase>();
 
     protected static async Task<HttpStatusCode> PostAsync(string path)
     {

@@ -10,8 +10,6 @@ using MySqlConnector;
 using Npgsql;
 using Xunit;
 
-[assembly: ArmadilloTestFramework]
-
 namespace Scenarios;
 
 public sealed class Postgres() : PostgresFixture(SqlMigration.FromSql(Accounts.Schema));

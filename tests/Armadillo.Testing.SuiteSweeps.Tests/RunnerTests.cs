@@ -9,6 +9,7 @@ public sealed partial class RunnerTests : IDisposable
     private const string XunitV3 = "Armadillo.Testing.XunitV3.SuiteScenarios";
 
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("armadillo-suite-");
+    private string _shard = "";
 
     [Theory]
     [InlineData(SweptRun.Sample, "FullyQualifiedName~A_new_member_can_be_found")]
@@ -35,13 +36,16 @@ public sealed partial class RunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task With_the_testing_platform_a_finding_fails_only_its_test_and_has_a_filter_for_it()
+    public async Task With_the_testing_platform_a_finding_of_a_shard_fails_only_its_test_and_has_a_filter_for_it()
     {
+        _shard = "2/2";
+
         var (exitCode, output) = await RunAsync(
             TestPlatform.Program, XunitV3, "POST /pg/login", "--filter-method", "*.Logs_in", "*.Confirms");
 
         Assert.True(exitCode == 2, output);
         Assert.Matches(@"(?s)dotnet run -- --filter-method '[\w.]+\.OnPostgres\.Logs_in'.*total: 2\s+failed: 1\s", output);
+        Assert.Contains("shard 2 of 2", output, StringComparison.Ordinal);
     }
 
     public void Dispose() => _root.Delete(recursive: true);
@@ -52,7 +56,7 @@ public sealed partial class RunnerTests : IDisposable
         (string, string)[] variables =
         [
             ("ARMADILLO_SWEEP", "races"), ("ARMADILLO_SWEEP_ROUTES", routes), ("ARMADILLO_TESTS__BUNDLE_DIRECTORY", _root.FullName),
-            ("GITHUB_ACTIONS", "false"),
+            ("ARMADILLO_SWEEP_SHARD", _shard), ("GITHUB_ACTIONS", "false"),
         ];
         using var command = TestCommand.Start(platform, project, _root.FullName, arguments, variables);
         var (exitCode, output) = await command.WaitAsync(TimeSpan.FromMinutes(5));

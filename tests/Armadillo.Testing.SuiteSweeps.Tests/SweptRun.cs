@@ -20,8 +20,6 @@ public abstract partial class SweptRun(string project, string sweep) : SuiteRun(
 
     protected virtual string Routes => "*";
 
-    protected virtual string Shard => "";
-
     protected virtual string Accepted => "[]";
 
     protected override IReadOnlyDictionary<string, string> Variables
@@ -34,7 +32,6 @@ public abstract partial class SweptRun(string project, string sweep) : SuiteRun(
             {
                 ["ARMADILLO_SWEEP"] = sweep,
                 ["ARMADILLO_SWEEP_ROUTES"] = Routes,
-                ["ARMADILLO_SWEEP_SHARD"] = Shard,
                 ["ARMADILLO_SWEEP_ACCEPTED_FILE"] = path,
                 ["ARMADILLO_TESTS__BUNDLE_DIRECTORY"] = Root,
             };

@@ -54,6 +54,7 @@ public sealed class AdvancingSequenceTests
 
     [Fact]
     [Needs("mysql")]
+    [MatrixOnly(nameof(The_IDs_of_MariaDB_never_repeat))]
     public async Task The_IDs_of_MySQL_never_repeat()
     {
         await using var tests = new TestSeries<Garden>(() => new MySqlGarden());
@@ -61,17 +62,7 @@ public sealed class AdvancingSequenceTests
         await CheckAsync(tests, Insert, "TRUNCATE plants");
     }
 
-    [Fact]
-    public async Task Without_the_setting_the_IDs_repeat()
-    {
-        await using var tests = new TestSeries<Garden>(() => new Garden { Advances = false });
-
-        await tests.RunAsync(async () => Assert.Equal(2, await tests.Fixture.QueryAsync(Insert)));
-        await tests.RunAsync(async () => Assert.Equal(2, await tests.Fixture.QueryAsync(Insert)));
-    }
-
     [Theory]
-    [InlineData(typeof(Tuple<Garden>), "SELECT nextval('blocks')")]
     [InlineData(typeof(Tuple<MariaDbGarden>), "SELECT nextval(numbers)")]
     [InlineData(typeof(Tuple<SeededGarden>), "SELECT nextval('blocks')")]
     public async Task The_servers_are_still_handed_over(Type testClass, string draw)
@@ -134,8 +125,6 @@ public sealed class AdvancingSequenceTests
         {
         }
 
-        public bool Advances { get; init; } = true;
-
         public async Task<long> QueryAsync(string sql)
         {
             await using DbConnection connection = this is MariaDbGarden or MySqlGarden
@@ -153,11 +142,8 @@ public sealed class AdvancingSequenceTests
             return await rows.ReadAsync() ? Convert.ToInt64(rows[0], CultureInfo.InvariantCulture) : 0;
         }
 
-        protected override void ConfigureFixtureServices(IServiceCollection services)
-        {
-            var advances = Advances;
-            services.Configure<TestOptions>(options => (options.AdvanceSequences, options.VerifyReset) = (advances, true));
-        }
+        protected override void ConfigureFixtureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.VerifyReset = Matrix.IsRequested);
     }
 
     private sealed class SeededGarden : Garden

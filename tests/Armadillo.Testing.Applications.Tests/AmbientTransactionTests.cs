@@ -41,6 +41,7 @@ public sealed class AmbientTransactionTests
 
         using (new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
         {
+            await fixture.StartAsync();
             database = await fixture.CreateDatabaseAsync();
         }
 

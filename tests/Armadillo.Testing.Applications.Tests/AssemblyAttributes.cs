@@ -1,6 +1,2 @@
-using Armadillo.Testing;
-
-[assembly: ArmadilloTestFramework]
-
 // Each start of the shop keeps a CPU busy for seconds.
 [assembly: CollectionBehavior(MaxParallelThreads = 2)]

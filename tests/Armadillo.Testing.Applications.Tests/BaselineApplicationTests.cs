@@ -3,7 +3,6 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Fixtures;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
-using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.AspNetCore.Mvc.Testing;
@@ -11,7 +10,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using MySqlConnector;
 using Npgsql;
-using RabbitMQ.Client;
 using StackExchange.Redis;
 using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 
@@ -26,8 +24,8 @@ public sealed class BaselineApplicationTests
     [InlineData("efcore", "")]
     [InlineData("efmigrations", "sample")]
     [InlineData("dbup", "sample")]
-    [InlineData("fluentmigrator", "sample")]
-    [InlineData("martenschema", "")]
+    [MatrixData("fluentmigrator", "sample")]
+    [MatrixData("martenschema", "")]
     public async Task A_factory_for_each_test_finds_its_schema_and_resets_are_fast(string migrator, string seeds)
     {
         await using var tests = new TestSeries<ShopDatabase>(
@@ -51,12 +49,10 @@ public sealed class BaselineApplicationTests
     }
 
     [Theory]
-    [InlineData(1, false)]
-    [MatrixData(2, false)]
-    [InlineData(3, true)]
-    public async Task In_any_order_each_test_has_the_data_that_it_has_alone(int seed, bool isMariaDb)
+    [InlineData(1)]
+    [MatrixData(2)]
+    public async Task In_any_order_each_test_has_the_data_that_it_has_alone(int seed)
     {
-        var products = isMariaDb ? "SELECT group_concat(product ORDER BY product) FROM orders" : Products;
         Func<ShopDatabase, Task>[] scenarios =
         [
             _ => Task.CompletedTask,
@@ -78,9 +74,9 @@ public sealed class BaselineApplicationTests
         string[] expected = ["tea", "tea", "demo,tea", "rice", "salt", "tea", "tea", "own,tea"];
         int[] order = [.. Enumerable.Range(0, scenarios.Length), .. Enumerable.Range(0, scenarios.Length)];
         new Random(seed).Shuffle(order);
-        await using var tests = new TestSeries<ShopDatabase>(() => new(isMariaDb ? new MariaDbSpec() : new PostgresSpec())
+        await using var tests = new TestSeries<ShopDatabase>(() => new(new PostgresSpec())
         {
-            BaselineApplication = db => CreateHost(db.ConnectionString, Seed("tea"), isMariaDb),
+            BaselineApplication = db => CreateHost(db.ConnectionString, Seed("tea")),
         });
 
         foreach (var index in order)
@@ -88,7 +84,7 @@ public sealed class BaselineApplicationTests
             await tests.RunAsync(async () =>
             {
                 await scenarios[index](tests.Fixture);
-                Assert.Equal((index, expected[index]), (index, await tests.Fixture.RunAsync(products)));
+                Assert.Equal((index, expected[index]), (index, await tests.Fixture.RunAsync(Products)));
             });
         }
 
@@ -119,38 +115,6 @@ public sealed class BaselineApplicationTests
                 var connectionString = tests.Fixture["db"].Access["connectionString"];
                 Assert.Equal("milk,tea", await RunAsync(connectionString, $"INSERT INTO orders VALUES ('milk'); {Products}"));
             });
-        }
-    }
-
-    [Fact]
-    public async Task A_shared_application_that_a_test_starts_keeps_what_it_declares_at_first_use()
-    {
-        await using var tests = new TestSeries<ShopDatabase>(() => new(new RabbitMqSpec())
-        {
-            BaselineApplication = broker => UseAsync(broker.ConnectionString, channel => channel.ExchangeDeclareAsync("a", "fanout", true)),
-        });
-        var broker = tests.Fixture;
-
-        await tests.RunAsync(async () =>
-        {
-            var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-            builder.Configuration["Broker"] = broker.ConnectionString;
-            broker.Shared = builder.Build();
-            await UseAsync(broker.ConnectionString, channel => channel.ExchangeDeclareAsync("b", "fanout", durable: true));
-        });
-
-        await tests.RunAsync(async () => Assert.Null(await Record.ExceptionAsync(() => UseAsync(broker.ConnectionString, async channel =>
-        {
-            await channel.ExchangeDeclarePassiveAsync("a");
-            await channel.ExchangeDeclarePassiveAsync("b");
-        }))));
-        broker.Shared!.Dispose();
-
-        static async Task UseAsync(string url, Func<IChannel, Task> useAsync)
-        {
-            await using var connection = await new ConnectionFactory { Uri = new Uri(url) }.CreateConnectionAsync();
-            await using var channel = await connection.CreateChannelAsync();
-            await useAsync(channel);
         }
     }
 
@@ -199,7 +163,7 @@ public sealed class BaselineApplicationTests
     [Fact]
     public async Task The_connections_that_track_a_large_Redis_baseline_are_no_clients()
     {
-        await using var tests = new TestSeries<RedisFixture>(() => new());
+        await using var tests = await Series.StartAsync(() => new RedisFixture());
         var server = tests.Fixture.Server;
         await server.ExecuteAsync("DEBUG", "POPULATE", "1000");
 

@@ -39,7 +39,7 @@ public sealed class ClassSchemaTests
     [InlineData(true)]
     public async Task The_schema_and_the_database_of_a_class_are_dropped_without_a_restart(bool isMariaDb)
     {
-        await using var tests = new TestSeries<ShopDatabase>(() => new(CreateSpec(isMariaDb)));
+        await using var tests = await Series.StartAsync(() => new ShopDatabase(CreateSpec(isMariaDb)) { VerifyReset = true });
         var shop = tests.Fixture;
         var output = "";
 
@@ -64,7 +64,7 @@ public sealed class ClassSchemaTests
     [InlineData(true)]
     public async Task A_class_gets_its_dropped_table_back_and_a_change_that_no_drop_undoes_reaches_no_other(bool isMariaDb)
     {
-        await using var tests = new TestSeries<ShopDatabase>(() => new(CreateSpec(isMariaDb)) { VerifyReset = false });
+        await using var tests = await Series.StartAsync(() => new ShopDatabase(CreateSpec(isMariaDb)));
         var shop = tests.Fixture;
         var (first, second) = (new ClassSeries<ShopDatabase>(tests, "First"), new ClassSeries<ShopDatabase>(tests, "Second"));
 
@@ -81,11 +81,11 @@ public sealed class ClassSchemaTests
     [InlineData(true)]
     public async Task On_an_existing_server_classes_share_their_set_ups_and_teardowns_with_a_warning(bool isMariaDb)
     {
-        await using var owner = new ShopDatabase(CreateSpec(isMariaDb)) { VerifyReset = false };
+        await using var owner = await TestSystem.CreateAsync(CreateSpec(isMariaDb));
         var address = owner.ConnectionString;
         ITopologySpec spec = isMariaDb ? new MariaDbSpec { ExistingServer = address } : new PostgresSpec { ExistingServer = address };
         var warnings = new RunWarnings();
-        await using var tests = new TestSeries<ShopDatabase>(() => new(spec) { VerifyReset = false }, warnings.CreateRun());
+        await using var tests = await Series.StartAsync(() => new ShopDatabase(spec), warnings.CreateRun());
         var shop = tests.Fixture;
         (string SetUp, string TearDown)[] classes =
         [
@@ -108,9 +108,9 @@ public sealed class ClassSchemaTests
     [Fact]
     public async Task On_an_existing_server_the_database_of_a_class_is_there_for_each_of_its_tests()
     {
-        await using var owner = new ShopDatabase(CreateSpec(isMariaDb: false)) { VerifyReset = false };
+        await using var owner = await TestSystem.CreateAsync(CreateSpec(isMariaDb: false));
         var spec = new PostgresSpec { ExistingServer = owner.ConnectionString };
-        await using var tests = new TestSeries<ShopDatabase>(() => new(spec) { VerifyReset = false });
+        await using var tests = await Series.StartAsync(() => new ShopDatabase(spec));
         var series = new ClassSeries<ShopDatabase>(tests, "First");
         var own = $"{tests.Fixture.ConnectionString};Database=own";
 
@@ -127,9 +127,9 @@ public sealed class ClassSchemaTests
     [Fact]
     public async Task With_PerClass_an_existing_server_refuses_the_test_that_would_see_the_data_of_another_class()
     {
-        await using var owner = new ShopDatabase(CreateSpec(isMariaDb: false)) { VerifyReset = false };
+        await using var owner = await TestSystem.CreateAsync(CreateSpec(isMariaDb: false));
         var spec = new PostgresSpec { ExistingServer = owner.ConnectionString };
-        await using var tests = new TestSeries<ShopDatabase>(() => new(spec) { ClassSetUps = ClassSetUpMode.PerClass });
+        await using var tests = await Series.StartAsync(() => new ShopDatabase(spec) { ClassSetUps = ClassSetUpMode.PerClass });
         await new ClassSeries<ShopDatabase>(tests, "First").SetUpAsync(() => tests.Fixture.RunAsync(Seed("tea")));
 
         var refusal = await new ClassSeries<ShopDatabase>(tests, "Second").RunRefusedAsync();

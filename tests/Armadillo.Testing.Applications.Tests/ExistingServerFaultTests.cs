@@ -16,13 +16,21 @@ public sealed class ExistingServerFaultTests
     [InlineData("postgres")]
     [InlineData("mariadb")]
     [InlineData("redis")]
-    [InlineData("rabbitmq")]
     public async Task The_connections_to_an_existing_server_are_disturbed_and_its_reset_is_not(string kit)
     {
-        await using var owner = new TestSystem(CreateSpec(kit, existingServer: null));
-        var management = owner.Topology.Instances[0].Access.GetValueOrDefault("managementUrl");
-        var address = management is null ? owner.ConnectionString : $"{owner.ConnectionString}?management={new Uri(management).Port}";
+        await using var owner = await TestSystem.CreateAsync(CreateSpec(kit, existingServer: null));
+
+        await CheckAsync(kit, owner.ConnectionString);
+        if (kit != "redis")
+        {
+            await CheckDatabaseOfTestAsync(kit, owner.ConnectionString);
+        }
+    }
+
+    internal static async Task CheckAsync(string kit, string address)
+    {
         await using var guest = new LinkedSystem(CreateSpec(kit, address));
+        await guest.StartAsync();
         await guest.CaptureBaselineAsync();
         var server = guest.Topology.Instances[0];
         await ConnectAsync(kit, server.Access["connectionString"]);
@@ -36,13 +44,11 @@ public sealed class ExistingServerFaultTests
         Assert.NotEqual(server.Endpoint, server.ClientEndpoint);
     }
 
-    [Theory]
-    [InlineData("postgres")]
-    [InlineData("mariadb")]
-    public async Task A_fault_on_an_existing_server_also_reaches_the_database_of_a_single_test(string kit)
+    /// <summary>A fault also reaches the database of a single test.</summary>
+    private static async Task CheckDatabaseOfTestAsync(string kit, string address)
     {
-        await using var owner = new TestSystem(CreateSpec(kit, existingServer: null));
-        await using var guest = new LinkedSystem(CreateSpec(kit, owner.ConnectionString));
+        await using var guest = new LinkedSystem(CreateSpec(kit, address));
+        await guest.StartAsync();
         var connectionString = kit == "postgres"
             ? (await guest.GetServer<PostgresServer>().CreateDatabaseAsync()).ConnectionString
             : (await guest.GetServer<MariaDbServer>().CreateDatabaseAsync()).ConnectionString;

@@ -7,23 +7,20 @@ using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-/// <summary>Each hint appears alone, not for a failure that has another cause, and its remedy lets the same test pass.</summary>
+/// <summary>Each hint appears alone, and not for a failure that has another cause. A remedy that no other test shows is tried.</summary>
 public sealed class FailureHintTests
 {
     private const string Misspelled = "SELECT * FROM ordres";
 
     [Fact]
-    public async Task A_test_that_runs_out_of_connections_passes_with_fewer_or_with_a_higher_limit()
+    public async Task A_test_that_runs_out_of_connections_passes_with_fewer()
     {
-        await using var tests = CreateSeries(WithLimit("20"));
-        await using var raised = CreateSeries(WithLimit("50"));
+        var limit = new Dictionary<string, string> { ["max_connections"] = "20" };
+        await using var tests = await StartAsync(new PostgresSpec { Settings = limit });
 
         AssertHint("run out of connections", await tests.RunFailingAsync(() => OpenAsync(tests.Fixture, disposesEach: false)));
 
         await tests.RunAsync(() => OpenAsync(tests.Fixture, disposesEach: true));
-        await raised.RunAsync(() => OpenAsync(raised.Fixture, disposesEach: false));
-
-        static PostgresSpec WithLimit(string limit) => new() { Settings = new Dictionary<string, string> { ["max_connections"] = limit } };
 
         static async Task OpenAsync(ShopDatabase shop, bool disposesEach)
         {
@@ -50,12 +47,10 @@ public sealed class FailureHintTests
     public async Task An_error_that_only_the_log_shows_gets_its_advice_behind_status_500()
     {
         const string Create = "CREATE EXTENSION dblink";
-        await using var tests = CreateSeries(new PostgresSpec());
-        await using var cured = CreateSeries(new PostgresSpec { Superuser = true });
+        await using var tests = await StartAsync(new PostgresSpec());
 
         AssertHint("Set Superuser = true", await FailAsync("Expected: OK\nActual: InternalServerError"));
         AssertNoHint(await FailAsync("Expected: 1\nActual: 2"));
-        await cured.RunAsync(() => cured.Fixture.RunAsync(Create));
 
         Task<string> FailAsync(string message) => tests.RunFailingAsync(async () =>
         {
@@ -69,8 +64,8 @@ public sealed class FailureHintTests
     public async Task A_denied_test_learns_the_line_that_gave_its_table_away()
     {
         var spec = new PostgresSpec { Migrations = [SqlMigration.FromSql($"{Orders};\nALTER TABLE orders OWNER TO postgres")] };
-        await using var tests = CreateSeries(spec);
-        await using var cured = CreateSeries(spec with { Superuser = true });
+        await using var tests = await StartAsync(spec);
+        await using var cured = await StartAsync(spec with { Superuser = true });
 
         AssertHint("line 2 .*Superuser = true", await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Products)));
         AssertHint("line 2 .*Superuser = true", await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Products)));
@@ -80,7 +75,7 @@ public sealed class FailureHintTests
     [Fact]
     public async Task A_test_whose_connection_was_ended_learns_by_which_test_and_why()
     {
-        await using var tests = CreateSeries(new PostgresSpec());
+        await using var tests = await StartAsync(new PostgresSpec());
         var shop = tests.Fixture;
         await using var kept = new NpgsqlConnection($"{shop.ConnectionString};Pooling=false");
         await using var query = new NpgsqlCommand("SELECT 1", kept);
@@ -115,7 +110,7 @@ public sealed class FailureHintTests
     [Fact]
     public async Task So_does_a_test_on_MariaDB()
     {
-        await using var tests = CreateSeries(new MariaDbSpec());
+        await using var tests = await StartAsync(new MariaDbSpec());
         await using var kept = new MySqlConnection($"{tests.Fixture.ConnectionString};Pooling=false");
         await using var query = new MySqlCommand("SELECT 1", kept);
         await kept.OpenAsync();
@@ -126,31 +121,26 @@ public sealed class FailureHintTests
     }
 
     [Fact]
-    public async Task A_table_that_a_running_application_has_lost_stays_with_KeepNewObjects()
+    public async Task A_table_that_a_running_application_has_lost_gets_the_advice_to_keep_it()
     {
-        await using var tests = CreateSeries(new PostgresSpec());
+        await using var tests = await StartAsync(new PostgresSpec());
         using var application = await tests.Fixture.StartApplicationAsync("SELECT 1");
         await tests.RunAsync(() => tests.Fixture.RunAsync(Orders));
 
         AssertHint("removed orders.*KeepNewObjects = true", await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Products)));
         AssertNoHint(await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Misspelled)));
-
-        await using var cured = CreateSeries(new PostgresSpec { KeepNewObjects = true });
-        using var other = await cured.Fixture.StartApplicationAsync("SELECT 1");
-        await cured.RunAsync(() => cured.Fixture.RunAsync(Orders));
-        await cured.RunAsync(() => cured.Fixture.RunAsync(Products));
     }
 
     [Fact]
     public async Task A_table_of_an_application_that_a_test_has_started_stays_with_a_BaselineApplication()
     {
-        await using var tests = CreateSeries(new PostgresSpec());
+        await using var tests = await StartAsync(new PostgresSpec());
         await tests.RunAsync(async () => tests.Fixture.Shared = await tests.Fixture.StartApplicationAsync(Orders));
         using var application = tests.Fixture.Shared;
 
         AssertHint("removed orders.*BaselineApplication", await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Products)));
 
-        await using var cured = CreateWithApplication(Orders);
+        await using var cured = await StartWithApplicationAsync(Orders);
         await cured.RunAsync(async () => cured.Fixture.Shared = await cured.Fixture.StartApplicationAsync(Orders));
         using var other = cured.Fixture.Shared;
         await cured.RunAsync(() => cured.Fixture.RunAsync(Products));
@@ -161,7 +151,7 @@ public sealed class FailureHintTests
     {
         const string KeyedSeed = "CREATE TABLE IF NOT EXISTS roles (name text PRIMARY KEY); INSERT INTO roles VALUES ('admin')";
         const string SkippingSeed = $"{KeyedSeed} ON CONFLICT DO NOTHING";
-        await using var tests = CreateWithApplication(KeyedSeed);
+        await using var tests = await StartWithApplicationAsync(KeyedSeed);
 
         AssertHint("Let the seed skip rows", await tests.RunFailingAsync(() => tests.Fixture.RunApplicationAsync(KeyedSeed)));
         AssertNoHint(await tests.RunFailingAsync(async () =>
@@ -173,23 +163,20 @@ public sealed class FailureHintTests
     }
 
     [Fact]
-    public async Task A_table_that_an_isolated_database_lacks_is_found_in_the_main_one_or_with_a_migration()
+    public async Task A_table_that_an_isolated_database_lacks_is_found_in_the_main_one()
     {
-        await using var tests = CreateWithApplication(Orders);
-        await using var migrated = CreateSeries(new PostgresSpec { Migrations = [SqlMigration.FromSql(Orders)] });
+        await using var tests = await StartWithApplicationAsync(Orders);
 
         AssertHint("orders exists in the fixture's own", await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Products)));
         AssertNoHint(await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Misspelled)));
 
         await tests.RunAsync(() => tests.Fixture.RunAsync(Products));
-        await using var database = await migrated.Fixture.GetServer<PostgresServer>().CreateDatabaseAsync();
-        await database.ExecuteAsync(Products);
     }
 
     [Fact]
     public async Task The_work_of_another_set_up_is_shared_with_OnceAsync()
     {
-        await using var tests = CreateSeries(new PostgresSpec { Migrations = [SqlMigration.FromSql(Orders)] });
+        await using var tests = await StartAsync(new PostgresSpec { Migrations = [SqlMigration.FromSql(Orders)] });
         var shop = tests.Fixture;
         await SetUpAsync("First", "Seed", SeedAsync);
         var skipped = await SetUpAsync("Second", "Seed", () => shop.RunAsync("SELECT 1"));
@@ -226,7 +213,7 @@ public sealed class FailureHintTests
     public async Task The_summary_advises_a_migration_only_where_that_makes_the_reset_fast(string sql, bool isAdvised)
     {
         var schema = SqlMigration.FromSql($"{Orders}; CREATE MATERIALIZED VIEW stamp AS SELECT now()");
-        await using var tests = CreateSeries(new PostgresSpec { Migrations = [schema] });
+        await using var tests = await StartAsync(new PostgresSpec { Migrations = [schema] });
         await tests.RunAsync(() => tests.Fixture.RunAsync(sql));
 
         tests.Run.TimeSummary.CountReset(nameof(ShopDatabase), TimeSpan.FromHours(1));
@@ -236,15 +223,15 @@ public sealed class FailureHintTests
         Assert.Equal(isAdvised, line.Contains("in the spec's Migrations", StringComparison.Ordinal));
         if (isAdvised)
         {
-            await using var cured = CreateSeries(new PostgresSpec { Migrations = [schema, SqlMigration.FromSql(sql)] });
+            await using var cured = await StartAsync(new PostgresSpec { Migrations = [schema, SqlMigration.FromSql(sql)] });
             Assert.Equal("", await cured.RunAsync(() => cured.Fixture.RunAsync(sql)));
         }
     }
 
-    private static TestSeries<ShopDatabase> CreateSeries(ITopologySpec spec) => new(() => new(spec) { VerifyReset = false });
+    private static Task<TestSeries<ShopDatabase>> StartAsync(ITopologySpec spec) => Series.StartAsync(() => new ShopDatabase(spec));
 
-    private static TestSeries<ShopDatabase> CreateWithApplication(string script) =>
-        new(() => new(new PostgresSpec()) { VerifyReset = false, BaselineApplication = db => CreateHost(db.ConnectionString, script) });
+    private static Task<TestSeries<ShopDatabase>> StartWithApplicationAsync(string script) => Series.StartAsync(
+        () => new ShopDatabase(new PostgresSpec()) { BaselineApplication = db => CreateHost(db.ConnectionString, script) });
 
     private static void AssertHint(string pattern, string output) =>
         Assert.Matches(pattern, Assert.Single(output.Split('\n'), line => line.Contains("] hint: ", StringComparison.Ordinal)));

@@ -130,7 +130,7 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
     [Fact]
     public async Task A_system_without_a_kit_cannot_be_watched()
     {
-        await using var system = new TestSystem(new ServerSpec("sleep", "1000"));
+        await using var system = await TestSystem.CreateAsync(new ServerSpec("sleep", "1000"));
 
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() => system.WaitUntilIdleAsync());
 
@@ -140,7 +140,7 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
     [Fact]
     public async Task Excluded_keys_survive_the_reset()
     {
-        await using var system = new TestSystem(new RedisSpec { ExcludeFromReset = ["jobs:*"] });
+        await using var system = await TestSystem.CreateAsync(new RedisSpec { ExcludeFromReset = ["jobs:*"] }, verifyReset: true);
         var cache = system.GetServer<RedisServer>();
         await cache.ExecuteAsync("MSET", "jobs:old", "1", "seeded", "1");
         await system.CaptureBaselineAsync();

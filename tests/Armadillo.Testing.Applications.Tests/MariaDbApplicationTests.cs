@@ -18,8 +18,9 @@ public sealed class MariaDbApplicationTests
     public async Task Excluded_tables_stay_and_new_ones_are_emptied_until_the_slow_path_removes_them()
     {
         const string Create = "CREATE TABLE late (id int PRIMARY KEY AUTO_INCREMENT); INSERT INTO late VALUES (), ()";
-        await using var system = new TestSystem(
-            new MariaDbSpec { Migrations = [SqlMigration.FromSql(Schema)], ExcludeFromReset = ["QRTZ_*"], KeepNewObjects = true });
+        await using var system = await TestSystem.CreateAsync(
+            new MariaDbSpec { Migrations = [SqlMigration.FromSql(Schema)], ExcludeFromReset = ["QRTZ_*"], KeepNewObjects = true },
+            verifyReset: true);
         await system.CaptureBaselineAsync();
 
         await RunAsync(system, $"INSERT INTO qrtz_triggers VALUES (); DELETE FROM jobs; {Create}");
@@ -62,9 +63,8 @@ public sealed class MariaDbApplicationTests
     [Fact]
     public async Task A_leader_election_on_an_excluded_table_does_not_block_the_wait()
     {
-        await using var system = new TestSystem(
+        await using var system = await TestSystem.CreateAsync(
             new MariaDbSpec { Migrations = [SqlMigration.FromSql(Schema)], ExcludeFromReset = ["leases"] });
-        await system.StartAsync();
         await using var leader = await OpenAsync(system);
         await using var election = new MySqlCommand("BEGIN; SELECT * FROM leases FOR UPDATE", leader);
         await election.ExecuteNonQueryAsync();

@@ -1,20 +1,16 @@
-using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-/// <summary>Uses <c>OnceAsync</c> on real servers. The core's tests have its rules.</summary>
+/// <summary>Uses <c>OnceAsync</c> on a real server. The core's tests have its rules.</summary>
 public sealed class OnceTests
 {
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Classes_and_tests_get_the_schema_and_the_rows_of_the_work_that_they_call(bool isMariaDb)
+    [Fact]
+    public async Task Classes_and_tests_get_the_schema_and_the_rows_of_the_work_that_they_call()
     {
-        var seed = SqlMigration.FromSql(ShopDatabase.Seed("tea"));
-        ITopologySpec spec = isMariaDb ? new MariaDbSpec { Migrations = [seed] } : new PostgresSpec { Migrations = [seed] };
-        await using var tests = new TestSeries<ShopDatabase>(() => new(spec) { VerifyReset = Matrix.IsRequested });
+        var spec = new PostgresSpec { Migrations = [SqlMigration.FromSql(ShopDatabase.Seed("tea"))] };
+        await using var tests = await Series.StartAsync(() => new ShopDatabase(spec) { VerifyReset = Matrix.IsRequested });
         var shop = tests.Fixture;
         var first = new ClassSeries<ShopDatabase>(tests, "First");
         var second = new ClassSeries<ShopDatabase>(tests, "Second");

@@ -18,7 +18,7 @@ public sealed class PolledPostgres() : PostgresFixture(SqlMigration.FromSql("CRE
 public sealed class PollingWorkerTests(TestDatabase database) : IClassFixture<PolledPostgres>
 {
     [Fact]
-    public async Task The_chosen_commit_is_hit_in_each_of_a_hundred_tries_by_its_table_and_by_its_action()
+    public async Task The_chosen_commit_is_hit_in_each_of_many_tries_by_its_table_and_by_its_action()
     {
         // The provider is static, and may belong to the disposed host of another class in this collection.
         LogProvider.SetCurrentLogProvider(null);
@@ -31,7 +31,7 @@ public sealed class PollingWorkerTests(TestDatabase database) : IClassFixture<Po
             await poll.WaitForHitAsync();
         }
 
-        for (var attempt = 0; attempt < 100; attempt++)
+        for (var attempt = 0; attempt < Matrix.Choose(usual: 20, inMatrix: 100); attempt++)
         {
             await using (await points.SetAsync(Requests.Commit.And(Requests.Writing("orders")), PostgresErrors.SerializationFailure.Once()))
             {

@@ -1,6 +1,4 @@
 using Armadillo.Testing.Postgres;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
@@ -12,7 +10,7 @@ public sealed class PostgresApplicationTests
     [Fact]
     public async Task The_baseline_waits_for_an_application_that_computes_before_it_creates_its_tables()
     {
-        await using var system = new TestSystem(new PostgresSpec());
+        await using var system = await TestSystem.CreateAsync(new PostgresSpec());
         using var host = await system.StartApplicationAsync(services => services.AddHostedService(_ => new BusyMigrator(system)));
 
         await system.ResetAsync();
@@ -23,7 +21,8 @@ public sealed class PostgresApplicationTests
     [Fact]
     public async Task Excluded_tables_keep_their_rows_with_their_sequences_and_partitions()
     {
-        await using var system = new TestSystem(new PostgresSpec { ExcludeFromReset = ["QRTZ_*", "jobs.*", "counter"] });
+        await using var system = await TestSystem.CreateAsync(
+            new PostgresSpec { ExcludeFromReset = ["QRTZ_*", "jobs.*", "counter"] }, verifyReset: true);
         await RunAsync(system, """
             CREATE TABLE orders (id serial); CREATE TABLE qrtz_locks (id serial); CREATE SEQUENCE counter; CREATE SCHEMA jobs;
             CREATE TABLE jobs.log (id int) PARTITION BY RANGE (id); CREATE TABLE part PARTITION OF jobs.log DEFAULT
@@ -45,7 +44,7 @@ public sealed class PostgresApplicationTests
     [Fact]
     public async Task New_tables_are_emptied_and_kept_on_request_but_a_changed_one_takes_the_slow_path()
     {
-        await using var system = new TestSystem(new PostgresSpec { KeepNewObjects = true });
+        await using var system = await TestSystem.CreateAsync(new PostgresSpec { KeepNewObjects = true }, verifyReset: true);
         await RunAsync(system, "CREATE TABLE orders (id int); INSERT INTO orders VALUES (7)");
         await system.CaptureBaselineAsync();
         var process = system.Topology.Instances[0].ProcessId;
@@ -67,7 +66,7 @@ public sealed class PostgresApplicationTests
     [Fact]
     public async Task What_a_test_attaches_to_a_table_of_the_baseline_is_not_kept()
     {
-        await using var system = new TestSystem(new PostgresSpec { KeepNewObjects = true });
+        await using var system = await TestSystem.CreateAsync(new PostgresSpec { KeepNewObjects = true });
         await RunAsync(system, """
             CREATE TABLE orders (id int PRIMARY KEY, total int) PARTITION BY LIST (id);
             CREATE FUNCTION boom() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'disk full'; END $$
@@ -97,7 +96,7 @@ public sealed class PostgresApplicationTests
     [Fact]
     public async Task The_output_names_the_line_that_an_application_needs()
     {
-        await using var system = new TestSystem(new PostgresSpec { ExcludeFromReset = ["typo_*"] });
+        await using var system = await TestSystem.CreateAsync(new PostgresSpec { ExcludeFromReset = ["typo_*"] });
         await RunAsync(system, "CREATE TABLE qrtz_fired_triggers (id int)");
         using var host = await system.StartApplicationAsync();
 
@@ -113,7 +112,7 @@ public sealed class PostgresApplicationTests
     [Fact]
     public async Task A_forgotten_transaction_on_a_connection_of_the_applications_pool_is_rolled_back()
     {
-        await using var system = new TestSystem(new PostgresSpec());
+        await using var system = await TestSystem.CreateAsync(new PostgresSpec());
         await using var pool = NpgsqlDataSource.Create(system.ConnectionString);
         await pool.CreateCommand("CREATE TABLE users (name text PRIMARY KEY)").ExecuteNonQueryAsync();
         using var host = await system.StartApplicationAsync();
@@ -130,7 +129,7 @@ public sealed class PostgresApplicationTests
     [Fact]
     public async Task A_restarted_hosted_service_forgets_its_position()
     {
-        await using var postgres = new TestSystem(new PostgresSpec());
+        await using var postgres = await TestSystem.CreateAsync(new PostgresSpec());
         await RunAsync(postgres, "CREATE TABLE events (id serial)");
         var seen = new SeenEvents(postgres.ConnectionString);
         using var host = await postgres.StartApplicationAsync(services =>
@@ -213,42 +212,5 @@ public sealed class PostgresApplicationTests
                 await Task.Delay(TimeSpan.FromMilliseconds(200), stoppingToken);
             }
         }
-    }
-}
-
-/// <summary>A factory that tests only copy. Without a connection string, its application could not even start.</summary>
-[StartOnFirstUse]
-public sealed class CopiedFactory : WebApplicationFactory<Program>
-{
-    public PostgresFixture Postgres { get; } = new();
-
-    public int StartCount { get; private set; }
-
-    protected override void ConfigureWebHost(IWebHostBuilder builder) => StartCount++;
-}
-
-public sealed class StartOnFirstUseTests(CopiedFactory factory) : IClassFixture<CopiedFactory>
-{
-    [Fact]
-    public void The_adapter_does_not_start_the_application() => Assert.Equal(0, factory.StartCount);
-}
-
-public sealed class HeldFixtureServiceTests(HeldFixtureServiceTests.Holder holder, IFaults faults)
-    : IClassFixture<HeldFixtureServiceTests.Holder>
-{
-    [Fact]
-    public void A_class_can_ask_for_the_services_of_a_fixture_that_another_one_holds() => Assert.Same(holder.Topology.Faults, faults);
-
-    public sealed class Holder : IDisposable
-    {
-        private readonly Sleeper _server = new();
-
-        public Holder() => Topology = _server.Topology;
-
-        public Topology Topology { get; }
-
-        public void Dispose() => _server.Dispose();
-
-        private sealed class Sleeper() : ServerFixture("sleep", "1000");
     }
 }

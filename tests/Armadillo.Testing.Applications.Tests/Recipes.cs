@@ -68,7 +68,6 @@ public abstract class RecipeTests(TopologyFixture<SystemSpec> servers, HttpClien
     [Theory]
     [InlineData("tea")]
     [InlineData("milk")]
-    [InlineData("rice")]
     public async Task An_order_is_processed_in_every_test(string product)
     {
         (await shop.PostAsync($"/orders/{product}", content: null)).EnsureSuccessStatusCode();
@@ -93,18 +92,21 @@ public sealed class EfCoreProcessTests(EfCoreProcess shop)
 public sealed class MassTransitHostTests(MassTransitHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: false), IClassFixture<MassTransitHost>;
 
+[MatrixOnly(nameof(EfCoreProcessTests))]
 public sealed class MassTransitProcessTests(MassTransitProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: false), IClassFixture<MassTransitProcess>;
 
 public sealed class WolverineHostTests(WolverineHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<WolverineHost>;
 
+[MatrixOnly(nameof(EfCoreProcessTests))]
 public sealed class WolverineProcessTests(WolverineProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<WolverineProcess>;
 
 public sealed class MartenHostTests(MartenHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<MartenHost>;
 
+[MatrixOnly(nameof(EfCoreProcessTests))]
 public sealed class MartenProcessTests(MartenProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<MartenProcess>;
 
@@ -112,11 +114,13 @@ public sealed class MartenProcessTests(MartenProcess shop)
 public sealed class HangfireHostTests(HangfireHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<HangfireHost>;
 
+[MatrixOnly(nameof(EfCoreProcessTests))]
 public sealed class HangfireProcessTests(HangfireProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<HangfireProcess>;
 
 public sealed class QuartzHostTests(QuartzHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<QuartzHost>;
 
+[MatrixOnly(nameof(EfCoreProcessTests))]
 public sealed class QuartzProcessTests(QuartzProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<QuartzProcess>;

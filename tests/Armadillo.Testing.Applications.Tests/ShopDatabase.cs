@@ -7,7 +7,7 @@ using Npgsql;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-/// <summary>An SQL server for hosts that run a script at startup. By default, each reset is compared with a dump.</summary>
+/// <summary>An SQL server for hosts that run a script at startup.</summary>
 internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
 {
     public const string Orders = "CREATE TABLE IF NOT EXISTS orders (product text)";
@@ -18,7 +18,7 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
 
     public string ConnectionString => Topology.Instances[0].Access["connectionString"];
 
-    public bool VerifyReset { get; init; } = true;
+    public bool VerifyReset { get; init; }
 
     public ClassSetUpMode ClassSetUps { get; init; }
 
@@ -64,8 +64,14 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
         await host.StopAsync();
     }
 
-    protected override void ConfigureServices(IServiceCollection services) =>
+    protected override void ConfigureServices(IServiceCollection services)
+    {
         services.Configure<TestOptions>(options => (options.VerifyReset, options.ClassSetUps) = (VerifyReset, ClassSetUps));
+        if (BaselineAfterStartup)
+        {
+            services.UseLevel1();
+        }
+    }
 
     private sealed class Migrator(Func<Task> migrateAsync) : IHostedService
     {

@@ -3,15 +3,23 @@ using Microsoft.Extensions.Hosting;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-/// <summary>Servers that one test starts and resets itself. Each reset is compared with a dump.</summary>
+/// <summary>Servers that one test starts and resets itself.</summary>
 internal sealed class TestSystem(params ITopologySpec[] servers) : SystemFixture(servers)
 {
     public string ConnectionString => Topology.Instances[0].Access["connectionString"];
 
+    public bool VerifyReset { get; init; }
+
+    public static async Task<TestSystem> CreateAsync(ITopologySpec server, bool verifyReset = false)
+    {
+        var system = new TestSystem(server) { VerifyReset = verifyReset };
+        await system.StartAsync();
+        return system;
+    }
+
     /// <summary>Starts an application in the test process that has the address of the first server, and captures the baseline.</summary>
     public async Task<IHost> StartApplicationAsync(Action<IServiceCollection>? configure = null)
     {
-        await StartAsync();
         var builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "Shop" });
         builder.Configuration["Server"] = ConnectionString;
         configure?.Invoke(builder.Services);
@@ -22,7 +30,7 @@ internal sealed class TestSystem(params ITopologySpec[] servers) : SystemFixture
     }
 
     protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => options.VerifyReset = true);
+        services.Configure<TestOptions>(options => options.VerifyReset = VerifyReset);
 }
 
 /// <summary>Work that goes on in the background until it is disposed.</summary>

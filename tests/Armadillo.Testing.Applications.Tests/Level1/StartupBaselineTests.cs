@@ -1,4 +1,3 @@
-using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.AspNetCore.Mvc.Testing;
@@ -6,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 
-namespace Armadillo.Testing.Applications.Tests;
+namespace Armadillo.Testing.Applications.Tests.Level1;
 
 /// <summary>With <c>BaselineAfterStartup</c>, a test gets the right data or is refused.</summary>
 public sealed class StartupBaselineTests
@@ -35,13 +34,10 @@ public sealed class StartupBaselineTests
         await Task.WhenAll(hosts.Select(host => host.StopAsync()));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_shared_application_keeps_its_startup_and_what_a_test_creates_is_reset(bool isMariaDb)
+    [Fact]
+    public async Task A_shared_application_keeps_its_startup_and_what_a_test_creates_is_reset()
     {
-        await using var tests = new TestSeries<ShopDatabase>(
-            () => new(isMariaDb ? new MariaDbSpec() : new PostgresSpec()) { BaselineAfterStartup = true });
+        await using var tests = CreateSeries();
         var database = tests.Fixture;
 
         var first = await tests.RunAsync(async () =>
@@ -183,20 +179,6 @@ public sealed class StartupBaselineTests
     });
 
     [Fact]
-    public async Task Without_the_option_the_schema_is_removed_and_a_failed_test_shows_the_line_to_add()
-    {
-        await using var tests = new TestSeries<ShopDatabase>(() => new(new PostgresSpec()));
-        var database = tests.Fixture;
-
-        var first = await tests.RunAsync(async () => database.Shared = await database.StartApplicationAsync(Orders));
-        var second = await tests.RunFailingAsync(() => database.RunAsync(Products));
-
-        await database.Shared!.StopAsync();
-        Assert.Contains(Slow, first, StringComparison.Ordinal);
-        Assert.Contains("set BaselineApplication = db =>", second, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_test_that_fails_on_a_shared_application_which_writes_after_its_startup_names_the_option()
     {
         await using var tests = CreateSeries();
@@ -214,7 +196,7 @@ public sealed class StartupBaselineTests
 
     private static ShopDatabase CreateDatabase() => new(new PostgresSpec()) { BaselineAfterStartup = true };
 
-    private static TestSeries<ShopDatabase> CreateSeries() => new(CreateDatabase);
+    private static TestSeries<ShopDatabase> CreateSeries() => Series.AtLevel1(CreateDatabase);
 
     private static Task RunOutsideOfTestsAsync(Func<Task> runAsync)
     {

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.EntityFrameworkCore;
-using static Armadillo.Testing.Applications.Tests.GuardedWrites.SetUpClients;
+using static Armadillo.Testing.Applications.Tests.Level1.GuardedWrites.SetUpClients;
 
-namespace Armadillo.Testing.Applications.Tests.GuardedWrites;
+namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 
 /// <summary>Set-ups that add a row for their own class, and then fill a static field without a write.</summary>
 internal static class Caches

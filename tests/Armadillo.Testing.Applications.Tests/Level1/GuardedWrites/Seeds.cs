@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using static Armadillo.Testing.Applications.Tests.GuardedWrites.SetUpClients;
+using static Armadillo.Testing.Applications.Tests.Level1.GuardedWrites.SetUpClients;
 
-namespace Armadillo.Testing.Applications.Tests.GuardedWrites;
+namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 
 /// <summary>Set-ups that add milk only once, in a way that is hard to see, and then a row for their own class.</summary>
 internal static class Seeds

@@ -4,7 +4,7 @@ using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 
-namespace Armadillo.Testing.Applications.Tests.GuardedWrites;
+namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 
 public sealed class WriteCounterTests
 {
@@ -16,7 +16,7 @@ public sealed class WriteCounterTests
     [Fact]
     public async Task Redis_tells_a_guarded_seed_from_a_cached_lookup()
     {
-        await using var tests = new TestSeries<RedisFixture>(() => new());
+        await using var tests = Series.AtLevel1(() => new RedisFixture());
         foreach (var own in new[] { "rice", "salt" })
         {
             var series = new ClassSeries<RedisFixture>(tests, own, typeof(OnRedis));
@@ -29,7 +29,7 @@ public sealed class WriteCounterTests
     [Fact]
     public async Task MariaDb_tells_a_guarded_seed_from_a_cached_lookup()
     {
-        await using var tests = new TestSeries<ShopDatabase>(() => new(_mariaDb) { VerifyReset = false });
+        await using var tests = Series.AtLevel1(() => new ShopDatabase(_mariaDb));
         foreach (var own in new[] { "rice", "salt" })
         {
             var series = new ClassSeries<ShopDatabase>(tests, own, typeof(OnMariaDb));
@@ -52,7 +52,7 @@ public sealed class WriteCounterTests
     [Fact]
     public async Task A_long_set_up_does_not_ask_the_server_at_each_request_and_its_lookup_still_shares_nothing()
     {
-        await using var tests = new TestSeries<RedisFixture>(() => new());
+        await using var tests = Series.AtLevel1(() => new RedisFixture());
         var first = new ClassSeries<RedisFixture>(tests, "First", typeof(LongSetUp));
         var second = new ClassSeries<RedisFixture>(tests, "Second", typeof(LongSetUp));
 
@@ -67,7 +67,7 @@ public sealed class WriteCounterTests
     private static async Task ExpectSettingInLaterClassAsync<TSpec>(TSpec spec, string change, string query)
         where TSpec : ITopologySpec
     {
-        await using var tests = new TestSeries<ShopDatabase>(() => new(spec) { VerifyReset = false });
+        await using var tests = Series.AtLevel1(() => new ShopDatabase(spec));
         foreach (var own in new[] { "rice", "salt" })
         {
             var series = new ClassSeries<ShopDatabase>(tests, own, typeof(Setting<TSpec>));

@@ -4,14 +4,14 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.Logging;
 
-namespace Armadillo.Testing.Applications.Tests.GuardedWrites;
+namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 
 /// <summary>A static field shares data only if the work behind it has written. Each set-up can run in only one test.</summary>
 public sealed class GuardedWriteTests : IAsyncLifetime
 {
     private static readonly PostgresSpec _spec = new() { Migrations = [SqlMigration.FromSql(ShopDatabase.Seed("tea"))] };
 
-    private readonly TestSeries<ShopDatabase> _tests = new(() => new ShopDatabase(_spec) { VerifyReset = false });
+    private readonly TestSeries<ShopDatabase> _tests = Series.AtLevel1(() => new ShopDatabase(_spec));
     private WebApplication _application = null!;
 
     public async Task InitializeAsync()

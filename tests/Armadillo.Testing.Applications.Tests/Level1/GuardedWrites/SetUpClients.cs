@@ -4,7 +4,7 @@ using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 using Npgsql;
 
-namespace Armadillo.Testing.Applications.Tests.GuardedWrites;
+namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 
 /// <summary>The ways in which a set-up reaches PostgreSQL with an address that it has stored.</summary>
 /// <param name="address">The connection string.</param>

@@ -2,7 +2,7 @@ using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Inference;
 using Microsoft.Extensions.Hosting;
 
-namespace Armadillo.Testing.Applications.Tests;
+namespace Armadillo.Testing.Applications.Tests.Level1;
 
 public sealed class HostSearchTests
 {

@@ -1,4 +1,3 @@
-using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.Caching.Memory;
@@ -6,20 +5,22 @@ using Microsoft.Extensions.Hosting;
 using Npgsql;
 using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 
-namespace Armadillo.Testing.Applications.Tests;
+namespace Armadillo.Testing.Applications.Tests.Level1;
 
 /// <summary>Work that a static field limits to one run serves all classes that use the field, and nothing else is shared.</summary>
-public sealed class OnceOnlySetUpTests : IAsyncLifetime
+public sealed class OnceOnlySetUpTests(OnceOnlySetUpTests.SharedSeries shared)
+    : IClassFixture<OnceOnlySetUpTests.SharedSeries>, IAsyncLifetime
 {
     private static string _addressForInitializer = "";
 
-    private readonly TestSeries<ShopDatabase> _tests = CreateSeries(ClassSetUpMode.Automatic);
+    private readonly TestSeries<ShopDatabase> _tests = shared.Tests;
 
     private string Address => _tests.Fixture.ConnectionString;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _tests.DisposeAsync();
+    /// <summary>No work reaches a class that does not use its field, so the tests can share one server.</summary>
+    public Task DisposeAsync() => _tests.RunAsync(() => ExpectAsync("tea"));
 
     [Fact]
     public async Task A_later_set_up_reads_the_work_of_the_first_one_and_each_adds_rows_for_its_own_class()
@@ -168,7 +169,7 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
     public async Task With_PerClass_a_flag_shares_nothing_and_the_failures_name_the_declaration()
     {
         var warnings = new RunWarnings();
-        await using var tests = CreateSeries(ClassSetUpMode.PerClass, warnings.CreateRun());
+        await using var tests = CreateSeries(ClassSetUpMode.PerClass, warnings);
         var first = new ClassSeries<ShopDatabase>(tests, "First", typeof(Flag<int>));
         var second = new ClassSeries<ShopDatabase>(tests, "Second", typeof(Flag<int>));
         var withoutTests = new ClassSeries<ShopDatabase>(tests, "Third", typeof(Flag<int>));
@@ -189,7 +190,7 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
     public async Task With_Shared_all_classes_get_what_a_set_up_writes_until_its_teardown_removes_it()
     {
         var warnings = new RunWarnings();
-        await using var tests = CreateSeries(ClassSetUpMode.Shared, warnings.CreateRun());
+        await using var tests = CreateSeries(ClassSetUpMode.Shared, warnings);
         var shop = tests.Fixture;
         var (first, second) = (new ClassSeries<ShopDatabase>(tests, "First"), new ClassSeries<ShopDatabase>(tests, "Second"));
 
@@ -208,7 +209,7 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
     public async Task Parallel_set_ups_with_a_lock_around_the_start_do_not_stall()
     {
         var warnings = new RunWarnings();
-        await using var tests = new TestSeries<PostgresFixture>(() => LockedStart.Database, warnings.CreateRun());
+        await using var tests = Series.AtLevel1(() => LockedStart.Database, warnings);
 
         await Task.WhenAll(Enumerable.Range(1, 3).Select(number => Task.Run(async () =>
         {
@@ -220,10 +221,10 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
         Assert.Empty(warnings);
     }
 
-    private static TestSeries<ShopDatabase> CreateSeries(ClassSetUpMode mode, AssemblyRun? run = null)
+    private static TestSeries<ShopDatabase> CreateSeries(ClassSetUpMode mode, RunWarnings? warnings = null)
     {
         var spec = new PostgresSpec { Migrations = [SqlMigration.FromSql(Seed("tea"))] };
-        return new(() => new ShopDatabase(spec) { VerifyReset = false, ClassSetUps = mode }, run);
+        return Series.AtLevel1(() => new ShopDatabase(spec) { ClassSetUps = mode }, warnings);
     }
 
     private static Task<string> InsertAsync(string address, string product) =>
@@ -232,6 +233,15 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
     private ClassSeries<ShopDatabase> Create(string name, Type classFixture) => new(_tests, name, classFixture);
 
     private async Task ExpectAsync(string products) => Assert.Equal(products, await _tests.Fixture.RunAsync(Products));
+
+    public sealed class SharedSeries : IAsyncLifetime
+    {
+        internal TestSeries<ShopDatabase> Tests { get; } = CreateSeries(ClassSetUpMode.Automatic);
+
+        public Task InitializeAsync() => Task.CompletedTask;
+
+        public async Task DisposeAsync() => await Tests.DisposeAsync();
+    }
 
     /// <summary>The type argument gives each test its own static field.</summary>
     private static class Flag<T>

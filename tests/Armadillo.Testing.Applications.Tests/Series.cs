@@ -1,0 +1,35 @@
+using System.Collections.Concurrent;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Tests.Baselines;
+
+namespace Armadillo.Testing.Applications.Tests;
+
+internal static class Series
+{
+    /// <summary>Starts the fixture as an adapter does for a collection, so that set-ups and the code between tests may use it.</summary>
+    public static async Task<TestSeries<TFixture>> StartAsync<TFixture>(Func<TFixture> create, AssemblyRun? run = null)
+        where TFixture : ITopologyFixture
+    {
+        var tests = new TestSeries<TFixture>(create, run);
+        await tests.SupplyAsync(tests.Fixture);
+        return tests;
+    }
+
+    public static async Task SupplyAsync<TFixture>(this TestSeries<TFixture> tests, TFixture fixture)
+        where TFixture : ITopologyFixture
+    {
+        using var entered = tests.Run.Enter();
+        await fixture.StartAsync();
+    }
+
+    /// <summary>Creates a series in a run with inference.</summary>
+    public static TestSeries<TFixture> AtLevel1<TFixture>(Func<TFixture> create, RunWarnings? warnings = null)
+        where TFixture : ITopologyFixture =>
+        new(create, new AssemblyRun(static _ => { }, configure: services => services.UseLevel1()) { Warn = (warnings ?? new()).Enqueue });
+}
+
+/// <summary>Collects the warnings that belong to no test.</summary>
+internal sealed class RunWarnings : ConcurrentQueue<string>
+{
+    public AssemblyRun CreateRun() => new(static _ => { }) { Warn = Enqueue };
+}

@@ -43,7 +43,7 @@ public sealed class IdleCallTests
     [Slow]
     public void A_poll_stays_housekeeping_when_its_random_parts_change(int sampleCount)
     {
-        for (var seed = 0; seed < 300; seed++)
+        for (var seed = 0; seed < Matrix.Choose(usual: 60, inMatrix: 300); seed++)
         {
             var random = new Random(seed);
             var housekeeping = Learn(Enumerable.Range(0, sampleCount).Select(_ => CreateCall(random, "poll")));

@@ -1,4 +1,3 @@
-using Armadillo.Testing;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.MongoDb;
 using Armadillo.Testing.Postgres;
@@ -6,8 +5,6 @@ using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Redis;
 using Armadillo.Testing.SweptProgram;
 using Microsoft.AspNetCore.Mvc.Testing;
-
-[assembly: ArmadilloTestFramework]
 
 namespace Armadillo.Testing.Sweeps.Tests;
 
@@ -73,6 +70,10 @@ public sealed class StartingShop() : SystemFixture(
 public sealed class Messenger() : SystemFixture(
     new RabbitMqSpec { Name = "queue" },
     new ApplicationSpec<Store>("web") { Environment = { ["Queue"] = "{queue:url}" } });
+
+/// <summary>The classes that need a broker share one, because it takes seconds to start.</summary>
+[CollectionDefinition(nameof(Messenger))]
+public sealed class WithMessenger : ICollectionFixture<Messenger>;
 
 /// <summary>The servers of an application in the test process.</summary>
 [ObserveConnections]

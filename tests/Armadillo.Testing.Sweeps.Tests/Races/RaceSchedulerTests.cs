@@ -14,7 +14,7 @@ public sealed class RaceSchedulerTests
     [Slow]
     public void The_search_finds_the_results_of_all_orders_within_the_bound_despite_jitter_and_a_poller(int actionCount, int maxLength)
     {
-        for (var seed = 0; seed < 60; seed++)
+        for (var seed = 0; seed < Matrix.Choose(usual: 20, inMatrix: 60); seed++)
         {
             var random = new Random(seed);
             var actions = Enumerable.Range(0, actionCount).Select(_ => CreateAction(random, random.Next(1, maxLength + 1))).ToList();
@@ -30,7 +30,7 @@ public sealed class RaceSchedulerTests
     [Slow]
     public void The_search_finds_the_results_of_all_orders_of_parallel_requests_and_locks()
     {
-        for (var seed = 0; seed < 40; seed++)
+        for (var seed = 0; seed < Matrix.Choose(usual: 15, inMatrix: 40); seed++)
         {
             var random = new Random(seed);
             var actions = Enumerable.Range(0, 2).Select(_ => AddLock(random, AddParallelStage(random, CreateAction(random, 1)))).ToList();
@@ -45,7 +45,7 @@ public sealed class RaceSchedulerTests
     [Slow]
     public void The_orders_that_the_first_of_two_copies_begins_have_all_results_together_with_their_mirror_images()
     {
-        for (var seed = 0; seed < 60; seed++)
+        for (var seed = 0; seed < Matrix.Choose(usual: 20, inMatrix: 60); seed++)
         {
             var random = new Random(seed);
             var action = CreateAction(random, random.Next(1, 6));

@@ -6,7 +6,8 @@ using RabbitMQ.Client;
 
 namespace Armadillo.Testing.Sweeps.Tests.Readers;
 
-public sealed class BrokerReaderTests(RabbitMqServer broker) : IClassFixture<RabbitMqFixture>
+[Collection(nameof(Messenger))]
+public sealed class BrokerReaderTests(RabbitMqServer broker)
 {
     [Fact]
     public async Task The_RabbitMQ_reader_finds_the_effects_in_any_slicing()

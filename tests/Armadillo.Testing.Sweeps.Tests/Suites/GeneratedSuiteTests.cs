@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Sweeps.Tests.Suites;
 /// <summary>Generates recorded suites from seeds, and checks what must hold for the report of any suite.</summary>
 public sealed class GeneratedSuiteTests
 {
-    private const int SeedCount = 150;
+    private static int SeedCount => Matrix.Choose(usual: 50, inMatrix: 150);
 
     [Fact]
     [Slow]
@@ -29,8 +29,8 @@ public sealed class GeneratedSuiteTests
 
     [Theory]
     [InlineData(3)]
-    [InlineData(4)]
-    [InlineData(7)]
+    [MatrixData(4)]
+    [MatrixData(7)]
     public async Task The_shards_together_have_each_row_and_each_request_of_a_whole_run_once(int count)
     {
         foreach (var seed in Enumerable.Range(1, SeedCount))

@@ -13,8 +13,6 @@ namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 [Slow]
 public sealed class EncodingTests
 {
-    private const int Rounds = 6;
-
     private static readonly string[] _stableValues =
         ["ann", "Bob Birch", "120", "7", "9 Oak Lane", "tea+milk", "in", "ann@example.org", "Zürich"];
     private static readonly string[] _places = ["record", "changed record", "body", "query", "header", "response"];
@@ -34,7 +32,7 @@ public sealed class EncodingTests
     [MemberData(nameof(Encodings))]
     public void A_change_of_one_stable_part_is_never_silent(string encoding)
     {
-        foreach (var seed in Enumerable.Range(0, Rounds))
+        foreach (var seed in Enumerable.Range(0, Matrix.Choose(usual: 2, inMatrix: 6)))
         {
             var random = new Random(seed);
             var template = CreateTemplate(random);

@@ -5,12 +5,13 @@ namespace Armadillo.Testing.Postgres.Tests;
 public sealed class ApplicationFixtureTests
 {
     [Fact]
-    public async Task The_application_gets_its_settings_and_the_address_of_its_database_under_every_name()
+    public async Task The_application_gets_its_settings_and_the_address_of_its_database_under_every_name_of_its_environment()
     {
-        await using var till = new Till();
+        await using var till = new TestingTill();
+        await till.StartAsync();
 
-        Assert.Equal("hello", await till.HttpClient.GetStringAsync("/setting/Greeting"));
-        foreach (var name in new[] { "Archive", "Till", "Stock" })
+        Assert.Equal("testing", await till.HttpClient.GetStringAsync("/setting/Greeting"));
+        foreach (var name in new[] { "Archive", "Till", "Stock", "OnlyForTesting" })
         {
             Assert.Contains("Database=test_1;", await till.HttpClient.GetStringAsync($"/setting/ConnectionStrings.{name}"), StringComparison.Ordinal);
         }
@@ -19,19 +20,10 @@ public sealed class ApplicationFixtureTests
     }
 
     [Fact]
-    public async Task The_connection_strings_are_those_of_the_settings_of_its_environment()
-    {
-        await using var till = new TestingTill();
-
-        var connectionString = await till.HttpClient.GetStringAsync("/setting/ConnectionStrings.OnlyForTesting");
-
-        Assert.Contains("Database=test_1;", connectionString, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_crash_is_reported_with_its_exception()
     {
         await using var program = new Plain();
+        await program.StartAsync();
 
         await Assert.ThrowsAsync<HttpRequestException>(() => program.HttpClient.GetStringAsync("/crash"));
         var crash = await Assert.ThrowsAsync<InstanceCrashedException>(() => program.Topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token)));
@@ -39,8 +31,6 @@ public sealed class ApplicationFixtureTests
         Assert.Contains("The till is empty.", crash.Message, StringComparison.Ordinal);
         program.Topology.CrashReports.Accept();
     }
-
-    private sealed class Till() : ApplicationFixture<Settings>(Migration.FromSql("CREATE TABLE sales (id integer)"));
 
     private sealed class TestingTill() : ApplicationFixture<Settings>(Migration.FromSql("CREATE TABLE sales (id integer)"))
     {

@@ -23,7 +23,7 @@ public sealed class ChosenNamesTests : ServerTestBase
             Password = password,
             PgBouncer = true,
             Replicas = 1,
-            CacheDirectory = Cache,
+            CacheMigrations = false,
             Settings = new Dictionary<string, string> { ["log_statement"] = "all" },
             Migrations = [SqlMigration.FromSql("CREATE TABLE notes (text text); CREATE ROLE reader; GRANT SELECT ON notes TO reader")],
         };
@@ -53,7 +53,7 @@ public sealed class ChosenNamesTests : ServerTestBase
     [Fact]
     public async Task Cached_data_serves_other_names_and_rights()
     {
-        var spec = new PostgresSpec { Migrations = [Migration.FromSql("CREATE TABLE runs AS SELECT 1")] };
+        var spec = await CreateCachedSpecAsync(Migration.FromSql("CREATE TABLE runs AS SELECT 1"));
         await using (var chosen = await StartAsync(spec with { Database = "shop", Password = "first-password", Superuser = true }))
         {
             Assert.Equal("shop|tester|on", await QueryAsync(chosen.ConnectionString, Identity));

@@ -24,14 +24,14 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
 
     private string _dump = "";
 
-    public async Task InitializeAsync() => _dump = await foreign.DumpAsync();
+    public async Task InitializeAsync() => _dump = await foreign.GetFirstDumpAsync();
 
     public async Task DisposeAsync() => Assert.Equal(_dump, await foreign.DumpAsync());
 
     [Fact]
     public async Task The_rows_of_a_set_up_stay_for_its_class_and_other_classes_are_warned_or_get_other_databases()
     {
-        await using var tests = new TestSeries<PostgresFixture>(() => new PostgresFixture { InitialSpec = _spec });
+        await using var tests = await Series.StartAsync(() => new PostgresFixture { InitialSpec = _spec });
         await using var equal = tests.Create(() => new PostgresFixture { InitialSpec = _spec });
         var reader = new ClassSeries<PostgresFixture>(tests, "Reader");
         var writer = new ClassSeries<PostgresFixture>(tests, "Writer");

@@ -43,7 +43,7 @@ public sealed class FailedTestCostTests
     [Fact]
     public async Task A_table_that_the_test_has_not_written_is_not_read()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop { VerifyReset = false });
+        await using var tests = await Series.StartAsync(() => new Shop());
         await using var source = NpgsqlDataSource.Create($"{tests.Fixture.ConnectionString};Pooling=false");
         await using var holder = await source.OpenConnectionAsync();
         await tests.RunAsync(() => { });
@@ -56,7 +56,7 @@ public sealed class FailedTestCostTests
     [Fact]
     public async Task Nothing_of_the_database_of_a_failed_test_stays_in_the_driver()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop { VerifyReset = false });
+        await using var tests = new TestSeries<Shop>(() => new Shop());
         var address = new NpgsqlConnectionStringBuilder();
 
         await tests.RunFailingAsync<TestDatabase>(database => Task.FromResult(address.ConnectionString = database.ConnectionString));
@@ -83,12 +83,7 @@ public sealed class FailedTestCostTests
         CREATE UNLOGGED TABLE cache (n int)
         """))
     {
-        public bool VerifyReset { get; init; } = true;
-
-        protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(options =>
-        {
-            options.VerifyReset = VerifyReset;
-            options.FailureBundles = false;
-        });
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.FailureBundles = false);
     }
 }

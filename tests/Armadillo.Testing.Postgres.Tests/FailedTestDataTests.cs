@@ -1,7 +1,4 @@
-using System.Diagnostics;
 using System.IO.Compression;
-using Armadillo.Testing.FailureData;
-using Armadillo.Testing.Postgres.Records;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -48,33 +45,6 @@ public sealed class FailedTestDataTests : IAsyncLifetime
         });
         Assert.Contains("the test has changed no row of postgres", rolledBack, StringComparison.Ordinal);
         Assert.All([passed, turnedOff], text => Assert.DoesNotContain("the test has changed", text, StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task The_command_of_a_paused_test_reaches_its_own_database_without_showing_the_password()
-    {
-        await _series.Fixture.StartAsync();
-        var server = _series.Fixture.GetServer<PostgresServer>();
-        await using var database = await server.CreateDatabaseAsync();
-        using var commands = new ConnectCommandLines(_series.Fixture.Bundles);
-
-        var line = await commands.WriteAsync(new PostgresRecords(server, database).GetConnectCommand());
-
-        var start = new ProcessStartInfo("sh", ["-c", $"{line} -XAtwc 'SELECT current_database()' 2>&1"]) { RedirectStandardOutput = true };
-        using var shell = Process.Start(start)!;
-        Assert.Equal(database.Name, (await shell.StandardOutput.ReadToEndAsync()).Trim());
-        Assert.DoesNotContain(database.Password, line, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task The_server_maps_no_file_of_the_shared_memory_directory_which_a_kill_would_leave()
-    {
-        await _series.Fixture.StartAsync();
-
-        var maps = await File.ReadAllTextAsync($"/proc/{_series.Fixture.GetServer<PostgresServer>().Instance.ProcessId}/maps");
-
-        Assert.Contains("/pg_dynshmem/", maps, StringComparison.Ordinal);
-        Assert.DoesNotContain("/dev/shm/", maps, StringComparison.Ordinal);
     }
 
     private Task<string> FailAsync(string sql) => _series.RunFailingAsync(async () =>

@@ -1,43 +1,31 @@
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Postgres.Programs;
-using Microsoft.Extensions.DependencyInjection;
 using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
 /// <summary>Stands for a server that others run, with their users and data.</summary>
-public sealed partial class ForeignServer : IAsyncLifetime
+public sealed partial class ForeignServer() : StartedServer(
+    new() { Migrations = [Migration.FromSql("CREATE ROLE accountant; CREATE TABLE invoices AS SELECT 42 AS amount")] })
 {
-    private readonly ServiceProvider _services = new ServiceCollection().AddArmadillo().AddPostgres().BuildServiceProvider();
-    private PostgresServer _server = null!;
+    private string? _firstDump;
 
-    public string ConnectionString => _server.SuperuserConnectionString;
+    public string ConnectionString => Server.SuperuserConnectionString;
 
-    public IReadOnlyDictionary<string, string> Access => _server.Instance.Access;
-
-    public async Task InitializeAsync() => _server = await _services.GetRequiredService<IPostgresStarter>().StartAsync(
-        new PostgresSpec { Migrations = [Migration.FromSql("CREATE ROLE accountant; CREATE TABLE invoices AS SELECT 42 AS amount")] });
-
-    public async Task DisposeAsync()
-    {
-        // xUnit also disposes a fixture that could not start because the server is not installed.
-        if (_server is not null)
-        {
-            await _server.DisposeAsync();
-        }
-
-        await _services.DisposeAsync();
-    }
+    public IReadOnlyDictionary<string, string> Access => Server.Instance.Access;
 
     public Task<string> DumpAsync() => RunDumpToolAsync("pg_dumpall", $"--dbname={Access["superuserUrl"]}");
 
+    /// <summary>Returns the dump of the first call, for classes whose tests must all leave the server as it was.</summary>
+    public async Task<string> GetFirstDumpAsync() => _firstDump ??= await DumpAsync();
+
     /// <summary>Returns one database with its owner, settings and privileges.</summary>
     public Task<string> DumpAsync(string database) =>
-        RunDumpToolAsync("pg_dump", "--create", $"--dbname={_server.Access.GetSuperuserDatabase(_server.Port, database).Url}");
+        RunDumpToolAsync("pg_dump", "--create", $"--dbname={Server.Access.GetSuperuserDatabase(Server.Port, database).Url}");
 
     /// <summary>Runs SQL as the superuser.</summary>
     public Task<object?> RunAsync(string sql, string database = "postgres") =>
-        QueryAsync(_server.Access.GetSuperuserDatabase(_server.Port, database).ConnectionString, sql);
+        QueryAsync(Server.Access.GetSuperuserDatabase(Server.Port, database).ConnectionString, sql);
 
     /// <summary>Polls a query until it returns true.</summary>
     public async Task WaitUntilAsync(string query)
@@ -51,12 +39,12 @@ public sealed partial class ForeignServer : IAsyncLifetime
 
     private async Task<string> RunDumpToolAsync(string tool, params string[] arguments)
     {
-        using var pause = await _server.Queue.PauseAsync();
+        using var pause = await Server.Queue.PauseAsync();
         var (exitCode, dump) = await CommandRunner.RunAsync(
-            _server.Installation!.GetPath(tool),
+            Server.Installation!.GetPath(tool),
             ["--no-sync", .. arguments],
             default,
-            new Dictionary<string, string> { ["PGPASSWORD"] = _server.Access.SuperuserPassword });
+            new Dictionary<string, string> { ["PGPASSWORD"] = Server.Access.SuperuserPassword });
         Assert.True(exitCode == 0, dump);
         return RandomKey().Replace(dump, "");
     }

@@ -44,6 +44,7 @@ public sealed class LinkPortTests
     public async Task An_application_gets_the_peer_port()
     {
         await using var till = new LinkedTill();
+        await till.StartAsync();
 
         var connectionString = await till.HttpClient.GetStringAsync("/setting/ConnectionStrings.Till");
 

@@ -37,7 +37,7 @@ public sealed class PgBouncerTests : ServerTestBase
     }
 
     [Fact]
-    public async Task Its_mode_and_pool_size_can_be_set()
+    public async Task Its_mode_and_pool_size_can_be_set_and_its_crash_is_reported()
     {
         await using var server = await StartAsync(new PostgresSpec
         {
@@ -48,16 +48,11 @@ public sealed class PgBouncerTests : ServerTestBase
         var configuration = (await server.PgBouncerConsole!.ExecuteAsync("SHOW CONFIG")).ToDictionary(row => row["key"]!, row => row["value"]);
 
         Assert.Equal(("session", "3"), (configuration["pool_mode"], configuration["default_pool_size"]));
-    }
-
-    [Fact]
-    public async Task A_crash_of_PgBouncer_is_reported()
-    {
-        await using var server = await StartAsync(new PostgresSpec { PgBouncer = true });
 
         await server.PgBouncer!.SignalAsync(ProcessSignal.Kill);
-        var crash = await Assert.ThrowsAsync<InstanceCrashedException>(() => server.Topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token)));
 
+        var crash = await Assert.ThrowsAsync<InstanceCrashedException>(
+            () => server.Topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token)));
         Assert.Equal(("pgbouncer", ProcessSignal.Kill), (crash.Report.Instance, crash.Report.Exit.Signal));
     }
 

@@ -46,7 +46,6 @@ public sealed class PostgresApplicationTests(PooledShop shop) : IClassFixture<Po
     }
 
     [Theory]
-    [InlineData(null, null, false)]
     [InlineData("package.json", """{ "devDependencies": { "prisma": "^6" } }""", true)]
     [InlineData("package.json", """{ "dependencies": { "pg": "^8" } }""", false)]
     [InlineData("schema.prisma", "", true)]

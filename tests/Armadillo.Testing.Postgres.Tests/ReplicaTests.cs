@@ -36,7 +36,7 @@ public sealed class ReplicaTests
 
     private static readonly TimeSpan _shortTimeout = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>After each test, <c>VerifyReset</c> also compares all three servers with their dumps from <c>pg_dumpall</c>.</summary>
+    /// <summary>With <c>--matrix</c>, <c>VerifyReset</c> also compares all three servers with their dumps after each test.</summary>
     [Fact]
     public async Task Every_test_finds_the_same_roles_and_data()
     {
@@ -154,6 +154,7 @@ public sealed class ReplicaTests
     public async Task Another_server_of_a_system_gets_the_replica_and_a_synchronous_one_confirms_commits()
     {
         await using var system = new WithReader();
+        await system.StartAsync();
         var server = system.GetServer<PostgresServer>();
         var (primary, replica) = (server.Instance.Plan.Allocation, server.Replicas[0].Instance.Plan.Allocation);
         var variables = system["reader"].Plan.Environment;
@@ -194,7 +195,7 @@ public sealed class ReplicaTests
         protected override PostgresSpec Configure(PostgresSpec spec) => spec with { Replicas = 2 };
 
         protected override void ConfigureServices(IServiceCollection services) =>
-            services.Configure<TestOptions>(static options => options.VerifyReset = true);
+            services.Configure<TestOptions>(static options => options.VerifyReset = Matrix.IsRequested);
     }
 
     [AllowLinkFaults]

@@ -1,15 +1,16 @@
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Migrations;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
-/// <summary>For tests that start servers without a fixture, each test with a cache of its own.</summary>
+/// <summary>For tests that start servers without a fixture, each test with a directory of its own.</summary>
 public abstract class ServerTestBase : IAsyncLifetime
 {
     private static readonly Lazy<Task<string>> _initializedCache = new(CreateInitializedCacheAsync);
 
     private readonly ServiceProvider _services;
-    private readonly Lazy<Task> _cacheCopy;
 
     protected ServerTestBase()
     {
@@ -20,7 +21,6 @@ public abstract class ServerTestBase : IAsyncLifetime
         }
 
         _services = new ServiceCollection().AddArmadillo(options => options.RootDirectory = Root).AddPostgres().BuildServiceProvider();
-        _cacheCopy = new(CopyInitializedCacheAsync);
     }
 
     protected string Root { get; } = Directory.CreateTempSubdirectory("armadillo-postgres-tests-").FullName;
@@ -43,18 +43,31 @@ public abstract class ServerTestBase : IAsyncLifetime
         Directory.Delete(Root, recursive: true);
     }
 
+    /// <summary>Returns the part of the cache's key that comes from migrations; null if they are not cached.</summary>
+    protected static string? FindKey(params Migration[] migrations) =>
+        Migration.FindInputs(migrations) is { } inputs ? KeyPart.Hash(inputs) : null;
+
+    /// <summary>Checks that a start with the second key cannot get the result of a start with the first.</summary>
+    protected static void AssertMissesCache(string? firstKey, string? secondKey) => Assert.True(secondKey is null || secondKey != firstKey);
+
     protected Task<PostgresServer> StartAsync(params Migration[] migrations) => StartAsync(new PostgresSpec { Migrations = migrations });
 
-    /// <summary>Starts a server. Unless the spec names a cache, it gets <see cref="Cache"/> with the result of initdb in it.</summary>
-    protected async Task<PostgresServer> StartAsync(PostgresSpec spec)
+    /// <summary>Starts a server with the defaults that a fixture has. It caches its migrations only if the spec names a cache.</summary>
+    protected Task<PostgresServer> StartAsync(PostgresSpec spec)
     {
-        if (spec.CacheDirectory is null)
+        var wanted = spec.CacheDirectory is null ? spec with { CacheMigrations = false } : spec;
+        return _services.GetRequiredService<IPostgresStarter>().StartAsync((PostgresSpec)SystemSettings.ApplyToServer(_services, wanted));
+    }
+
+    /// <summary>Returns a spec with <see cref="Cache"/>, which has the result of initdb in it.</summary>
+    protected async Task<PostgresSpec> CreateCachedSpecAsync(params Migration[] migrations)
+    {
+        if (!Directory.Exists(Cache))
         {
-            await _cacheCopy.Value;
+            await ServerDirectory.CopyAsync(await _initializedCache.Value, Directory.CreateDirectory(Cache).FullName, default);
         }
 
-        return await _services.GetRequiredService<IPostgresStarter>()
-            .StartAsync(spec with { CacheDirectory = spec.CacheDirectory ?? Cache });
+        return new PostgresSpec { Migrations = migrations, CacheDirectory = Cache };
     }
 
     protected async Task<string> WriteFileAsync(string name, string text)
@@ -72,13 +85,5 @@ public abstract class ServerTestBase : IAsyncLifetime
         await using var services = new ServiceCollection().AddArmadillo().AddPostgres().BuildServiceProvider();
         await using var server = await services.GetRequiredService<IPostgresStarter>().StartAsync(spec);
         return spec.CacheDirectory;
-    }
-
-    private async Task CopyInitializedCacheAsync()
-    {
-        if (!Directory.Exists(Cache))
-        {
-            await ServerDirectory.CopyAsync(await _initializedCache.Value, Directory.CreateDirectory(Cache).FullName, default);
-        }
     }
 }

@@ -1,9 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Tests.Baselines;
-using Armadillo.Testing.WebProgram;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Mvc.Testing;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests;
@@ -70,24 +67,6 @@ public sealed class SharedDataTests
         }
     }
 
-    [Fact]
-    public async Task The_tests_of_a_factory_that_holds_the_fixture_run_in_parallel()
-    {
-        await using var tests = new TestSeries<PostgresFixture>(() => new() { TestsShareData = true });
-        await using var host = new Host(tests.Fixture);
-        await tests.Fixture.StartAsync();
-
-        var scopes = new[] { await BeginAsync<object>(tests.Run, host), await BeginAsync<object>(tests.Run, host) };
-        await using var source = NpgsqlDataSource.Create(await host.CreateClient().GetStringAsync("/setting/Database"));
-        await using var create = source.CreateCommand($"{Schema}; INSERT INTO sales VALUES (1)");
-        await create.ExecuteNonQueryAsync();
-
-        Assert.All(scopes, scope => Assert.True(scope.UsesServers));
-        await Task.WhenAll(scopes.Select(EndAsync));
-        await using var read = source.CreateCommand(Sales);
-        Assert.Equal("1=0", await read.ExecuteScalarAsync());
-    }
-
     private static Task<TestScope> BeginAsync<TClass>(AssemblyRun run, object argument) =>
         run.BeginAsync(new SomeTest(typeof(TClass).Name), typeof(TClass), [argument], []).WaitAsync(_hangTimeout);
 
@@ -97,11 +76,6 @@ public sealed class SharedDataTests
     private sealed class Till() : SystemFixture(new PostgresSpec { Name = "db", Migrations = [Migration.FromSql(Schema)] })
     {
         public override bool TestsShareData => true;
-    }
-
-    private sealed class Host(PostgresFixture postgres) : WebApplicationFactory<Settings>
-    {
-        protected override void ConfigureWebHost(IWebHostBuilder builder) => builder.UseSetting("Database", postgres.ConnectionString);
     }
 
     private sealed record AsksForSystem(Till Till, TestDatabase Database);

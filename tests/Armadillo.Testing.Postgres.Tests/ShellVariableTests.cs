@@ -48,7 +48,7 @@ public sealed class ShellVariableTests : ServerTestBase, IDisposable
     [Fact]
     public async Task They_do_not_send_applications_to_another_server()
     {
-        await using var server = await StartAsync(new PostgresSpec { CacheDirectory = Cache });
+        await using var server = await StartAsync();
 
         var application = await server.StartApplicationAsync(new ApplicationSpec("shell", "sh", "-c", "env | grep ^PG; exec sleep 1000")
         {

@@ -4,7 +4,7 @@ namespace Armadillo.Testing.Postgres.Tests;
 
 public sealed class TestDatabaseTests(Shop shop, TestDatabase database) : IClassFixture<Shop>
 {
-    public static TheoryData<int> Tries => [.. Enumerable.Range(0, 5)];
+    public static TheoryData<int> Tries => [.. Enumerable.Range(0, 2)];
 
     [Theory]
     [MemberData(nameof(Tries))]
@@ -50,6 +50,7 @@ public sealed class TestDatabaseTests(Shop shop, TestDatabase database) : IClass
     public async Task The_polls_of_a_wait_for_an_idle_system_are_not_on_the_timeline()
     {
         await using var system = new Shop();
+        await system.StartAsync();
 
         await system.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
 

@@ -21,7 +21,7 @@ public sealed class ApproximateIndexTests
         ALTER ROLE CURRENT_USER SET enable_seqscan = off;
         """;
 
-    private static readonly PostgresSpec _spec = new() { Executable = Prerequisites.NewestPostgresServer, VacuumLargeIndexes = true };
+    private static readonly PostgresSpec _spec = new() { Executable = Prerequisites.NewestPostgresServer };
 
     public ApproximateIndexTests() => ResourceOwner.ForSetUp().Enter();
 

@@ -7,7 +7,7 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>The connection of the reset stays open during tests, whose user is no superuser.</summary>
-public sealed class KeptConnectionTests : IAsyncLifetime
+public sealed class KeptConnectionTests : IClassFixture<SharedSeries<KeptConnectionTests.Notes>>, IAsyncLifetime
 {
     private const string Count = "SELECT count(*) FROM notes";
     private const string Insert = "INSERT INTO notes VALUES ('text')";
@@ -16,10 +16,10 @@ public sealed class KeptConnectionTests : IAsyncLifetime
 
     private readonly TestSeries<Notes> _tests;
 
-    public KeptConnectionTests()
+    public KeptConnectionTests(SharedSeries<Notes> series)
     {
         ResourceOwner.ForSetUp().Enter();
-        _tests = new TestSeries<Notes>(() => new Notes());
+        _tests = series.Tests;
     }
 
     private PostgresServer Server => _tests.Fixture.Server;
@@ -31,7 +31,7 @@ public sealed class KeptConnectionTests : IAsyncLifetime
         await RunAsTesterAsync(Insert);
     });
 
-    public async Task DisposeAsync() => await _tests.DisposeAsync();
+    public Task DisposeAsync() => Task.CompletedTask;
 
     [Fact]
     public async Task Resets_in_a_row_use_the_same_backend()
@@ -169,15 +169,15 @@ public sealed class KeptConnectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_follows_the_settings_of_the_database()
+    public Task It_follows_the_settings_of_the_database() => _tests.RunAsync(async () =>
     {
         await RunAsTesterAsync("ALTER DATABASE test_1 SET timezone = 'Asia/Tokyo'");
 
         Assert.Equal("Asia/Tokyo", await UseAsync("SHOW timezone"));
-    }
+    });
 
     [Fact]
-    public async Task Its_prepared_queries_follow_the_schema()
+    public Task Its_prepared_queries_follow_the_schema() => _tests.RunAsync(async () =>
     {
         var reader = new Postgres.Records.PostgresRecords(Server);
         var (before, after) = (new RecordSet(wanted: null), new RecordSet(wanted: null));
@@ -190,7 +190,7 @@ public sealed class KeptConnectionTests : IAsyncLifetime
         var notes = after.GetTable("notes", "test_1.public.notes");
         Assert.Equal(["id"], notes.KeyFields);
         Assert.Contains("4711", Assert.Single(notes.Records), StringComparison.Ordinal);
-    }
+    });
 
     [Fact]
     public async Task The_user_of_the_tests_cannot_take_on_its_role()
@@ -211,26 +211,30 @@ public sealed class KeptConnectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_superuser_stands_in_when_the_role_cannot_log_in()
+    public Task The_superuser_stands_in_when_the_role_cannot_log_in() => _tests.RunAsync(async () =>
     {
         await Server.KeptConnections.CloseAsync("test_1");
         await Server.SuperuserClient.ExecuteAsync([$"ALTER ROLE {ResetRole.Name} NOLOGIN"], CancellationToken.None);
 
         Assert.NotEqual(await UseAsync(Backend), await UseAsync(Backend));
-    }
+    });
 
     [Theory]
-    [InlineData("CREATE ROLE app LOGIN")]
-    [InlineData("ALTER DATABASE test_1 CONNECTION LIMIT 10")]
-    public async Task None_is_kept_if_the_baseline_has_something_that_it_could_be_in_the_way_of(string statement)
+    [InlineData("CREATE ROLE app LOGIN", "DROP ROLE app")]
+    [InlineData("ALTER DATABASE test_1 CONNECTION LIMIT 10", "ALTER DATABASE test_1 CONNECTION LIMIT -1")]
+    public Task None_is_kept_while_the_server_has_an_obstacle(string statement, string undo) => _tests.RunAsync(async () =>
     {
-        await Server.KeptConnections.DisableAsync();
-        await Server.SuperuserClient.ExecuteAsync([statement], CancellationToken.None);
+        Assert.False(await IsKeptAfterAsync(statement));
+        Assert.True(await IsKeptAfterAsync(undo));
 
-        await Server.KeptConnections.EnableAsync(CancellationToken.None);
-
-        Assert.NotEqual(await UseAsync(Backend), await UseAsync(Backend));
-    }
+        async Task<bool> IsKeptAfterAsync(string sql)
+        {
+            await Server.KeptConnections.DisableAsync();
+            await Server.SuperuserClient.ExecuteAsync([sql], CancellationToken.None);
+            await Server.KeptConnections.EnableAsync(CancellationToken.None);
+            return Equals(await UseAsync(Backend), await UseAsync(Backend));
+        }
+    });
 
     private async Task AssertThatResetsWorkAsync()
     {
@@ -257,5 +261,5 @@ public sealed class KeptConnectionTests : IAsyncLifetime
         return await command.ExecuteScalarAsync();
     }
 
-    private sealed class Notes() : PostgresFixture(Migration.FromSql("CREATE TABLE notes (text text)"));
+    public sealed class Notes() : PostgresFixture(Migration.FromSql("CREATE TABLE notes (text text)"));
 }

@@ -1,12 +1,11 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Tests.Baselines;
-using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
-/// <summary>A fixture that is started once, behind a saved connection string, in a run without inference.</summary>
+/// <summary>A fixture that is started once, behind a saved connection string.</summary>
 public sealed class LazyStartTests : IAsyncLifetime
 {
     private const string Line = "[assembly: AssemblyWideFixture(typeof(Shop))]";
@@ -16,11 +15,7 @@ public sealed class LazyStartTests : IAsyncLifetime
 
     public LazyStartTests()
     {
-        var run = new AssemblyRun(_ => { }, configure: services => services.Configure<TestOptions>(o => o.Inference = InferenceMode.Off))
-        {
-            Warn = _warnings.Add,
-        };
-        Tests = new TestSeries<Shop>(() => new(), run);
+        Tests = new TestSeries<Shop>(() => new(), new AssemblyRun(_ => { }) { Warn = _warnings.Add });
         _address = new(async () =>
         {
             await Tests.Fixture.StartAsync();

@@ -26,6 +26,7 @@ public sealed class LogicalReplicationTests : ServerTestBase
 
     [Fact]
     [Needs("newest-postgres")]
+    [MatrixOnly(nameof(A_consumer_sees_only_touched_rows_and_the_table_keeps_its_order))]
     public Task The_same_holds_on_the_newest_server() =>
         AssertOnlyTouchedRowsAsync(_spec with { Executable = Prerequisites.NewestPostgresServer });
 

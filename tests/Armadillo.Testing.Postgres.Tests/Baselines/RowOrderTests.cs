@@ -40,6 +40,7 @@ public sealed class RowOrderTests : IClassFixture<ForeignServer>
 
     [Fact]
     [Needs("newest-postgres")]
+    [MatrixOnly(nameof(The_setting_keeps_the_order_of_a_large_table_on_an_existing_server))]
     public Task The_setting_keeps_the_order_of_a_large_table_on_the_newest_server() =>
         AssertKeepsOrderAsync(new PostgresSpec { Executable = Prerequisites.NewestPostgresServer }, restoresRowOrder: true, "products");
 
@@ -67,7 +68,7 @@ public sealed class RowOrderTests : IClassFixture<ForeignServer>
     [Fact]
     public async Task A_reader_that_keeps_the_order_from_being_restored_survives_and_the_output_says_so()
     {
-        await using var tests = new TestSeries<Seeded>(() => new Seeded(new PostgresSpec(), restoresRowOrder: false));
+        await using var tests = await Series.StartAsync(() => new Seeded(new PostgresSpec(), restoresRowOrder: false));
         await using var reader = await tests.Fixture.OpenAsync();
         await SeededTables.RunAsync(reader, "BEGIN; SELECT count(*) FROM films");
 

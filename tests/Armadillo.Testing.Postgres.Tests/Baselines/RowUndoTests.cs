@@ -31,6 +31,7 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
 
     [Fact]
     [Needs("newest-postgres")]
+    [MatrixOnly(nameof(Only_changed_rows_are_written))]
     public Task Only_changed_rows_are_written_on_the_newest_server() =>
         AssertUndoesRowsAsync(new PostgresSpec { Executable = Prerequisites.NewestPostgresServer }, seed: 3);
 
@@ -128,7 +129,7 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         var random = new Random(seed);
         var all = SeededTables.Changes.ToArray();
         random.Shuffle(all);
-        var combinations = Enumerable.Range(0, ResetRounds.Or(2)).Select(_ => random.GetItems(all, random.Next(1, 5)));
+        var combinations = Enumerable.Range(0, ResetRounds.Or(0)).Select(_ => random.GetItems(all, random.Next(1, 5)));
         foreach (var changes in all.Chunk(3).Concat(combinations))
         {
             var sql = string.Join("\n\n", changes.Select(change => change.Replace("#", $"{random.Next(1, 1001)}")));

@@ -30,7 +30,7 @@ public sealed class RunningApplicationTests
         const string Terminate = """
             SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity WHERE usename = user AND pid <> pg_backend_pid()
             """;
-        await using var tests = new TestSeries<Shop>(() => new Shop(StartWith(Start)));
+        await using var tests = await Series.StartAsync(() => new Shop(StartWith(Start)));
         var shop = tests.Fixture;
         (Func<Task> Change, string Output)[] cases =
         [
@@ -73,7 +73,7 @@ public sealed class RunningApplicationTests
             Readiness = Condition.LogLine("pg_sleep"),
             Environment = new Dictionary<string, string> { ["DB"] = "{db:url}" },
         };
-        await using var tests = new TestSeries<Shop>(() => new Shop(job));
+        await using var tests = await Series.StartAsync(() => new Shop(job));
         var application = tests.Fixture["app"];
 
         for (var test = 0; test < 15; test++)
@@ -139,7 +139,7 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task A_transaction_that_a_test_leaves_open_is_rolled_back()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop(StartWith("SELECT 1")));
+        await using var tests = await Series.StartAsync(() => new Shop(StartWith("SELECT 1")));
         await using var connection = new NpgsqlConnection($"{tests.Fixture["db"].Access["connectionString"]};Pooling=false");
 
         var output = await tests.RunAsync(async () =>
@@ -187,7 +187,7 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task What_a_test_leaves_on_the_console_of_PgBouncer_is_undone()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop { HasPgBouncer = true });
+        await using var tests = await Series.StartAsync(() => new Shop { HasPgBouncer = true });
         var server = tests.Fixture.GetServer<PostgresServer>();
         var pooled = $"{tests.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false";
 
@@ -210,7 +210,7 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task A_database_that_PgBouncer_hides_because_it_is_idle_does_not_stay_paused()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop { HasPgBouncer = true });
+        await using var tests = await Series.StartAsync(() => new Shop { HasPgBouncer = true });
         var console = tests.Fixture.GetServer<PostgresServer>().PgBouncerConsole!;
 
         Assert.Contains("the test left database idle paused", await RunAsync("PAUSE idle"), StringComparison.Ordinal);
@@ -234,7 +234,7 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task A_transaction_that_a_test_leaves_open_behind_PgBouncer_is_rolled_back()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop(StartWith("SELECT 1")) { HasPgBouncer = true });
+        await using var tests = await Series.StartAsync(() => new Shop(StartWith("SELECT 1")) { HasPgBouncer = true });
         var pooled = $"{tests.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false";
         await using var ofFixture = new NpgsqlConnection(pooled);
         await using var ofTest = new NpgsqlConnection(pooled);
@@ -255,7 +255,7 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task No_test_gets_a_pooled_connection_to_a_PgBouncer_that_was_restarted()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop { HasPgBouncer = true });
+        await using var tests = await Series.StartAsync(() => new Shop { HasPgBouncer = true });
         var server = tests.Fixture.GetServer<PostgresServer>();
         Func<Task>[] changes =
             [() => server.PgBouncerConsole!.ExecuteAsync("DISABLE test_1"), () => server.PgBouncer!.KillAsync(), () => Task.CompletedTask];
@@ -311,7 +311,7 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task A_table_does_not_grow_with_each_reset()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
+        await using var tests = await Series.StartAsync(() => new Shop());
         await tests.Fixture.RunAsync("INSERT INTO users (name) SELECT md5(n::text) FROM generate_series(1, 1000) n");
         await tests.Fixture.RunAsync("ALTER TABLE users ADD COLUMN added integer DEFAULT 7");
         var size = await tests.Fixture.RunAsync("SELECT pg_relation_size('users')");

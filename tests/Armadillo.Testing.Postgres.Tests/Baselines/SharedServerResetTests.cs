@@ -38,36 +38,9 @@ public sealed class SharedServerResetTests
     }
 
     [Fact]
-    public async Task The_database_of_a_test_that_takes_its_fixture_from_a_static_field_is_not_reset_by_other_tests()
-    {
-        await using var tests = new TestSeries<Notes>(() => new Notes());
-        await using var inStaticField = tests.Create(() => new Notes());
-
-        await tests.RunAsync(
-            async () =>
-            {
-                await using var database = await inStaticField.CreateDatabaseAsync();
-                await tests.RunAsync(() => database.ExecuteAsync(Insert));
-                Assert.Equal(1, await database.ExecuteScalarAsync<long>(Count));
-            },
-            []);
-    }
-
-    [Fact]
-    public async Task A_test_that_takes_the_server_from_a_static_field_has_it_to_itself_and_is_undone()
-    {
-        await using var tests = new TestSeries<Notes>(() => new Notes());
-
-        for (var test = 0; test < 2; test++)
-        {
-            await tests.RunAsync(() => tests.Fixture.Server.Instances.CreateAsync("blog"), []);
-        }
-    }
-
-    [Fact]
     public async Task The_database_of_a_class_survives_and_is_reset_when_the_baseline_of_another_class_has_got_it_first()
     {
-        await using var tests = new TestSeries<Notes>(() => new Notes());
+        await using var tests = await Series.StartAsync(() => new Notes());
         var seeding = new ClassSeries<Notes>(tests, "Seeding");
         var database = await tests.Fixture.CreateDatabaseAsync();
         await seeding.BeginSetUpAsync(async () =>
@@ -87,7 +60,7 @@ public sealed class SharedServerResetTests
     [Fact]
     public async Task The_databases_of_classes_that_have_ended_leave_the_baseline()
     {
-        await using var tests = new TestSeries<Notes>(() => new Notes());
+        await using var tests = await Series.StartAsync(() => new Notes());
         for (var testClass = 0; testClass < 3; testClass++)
         {
             await using var database = await tests.Fixture.CreateDatabaseAsync();

@@ -12,7 +12,7 @@ public sealed class TemplateCopyTests : ServerTestBase
     public async Task A_copy_has_the_unlogged_rows_after_a_slow_reset_a_kill_and_a_restart()
     {
         const string Schema = "CREATE UNLOGGED TABLE cache (id serial PRIMARY KEY); INSERT INTO cache VALUES (DEFAULT), (DEFAULT)";
-        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(new PostgresSpec(), Schema));
+        await using var tests = await Series.StartAsync(() => new SpecFixture(new PostgresSpec(), Schema));
         Func<Task>[] disturbances =
         [
             () => tests.Fixture.QueryAsync("DROP TABLE cache"),

@@ -21,7 +21,7 @@ public sealed class TerminatedSessionTests
             SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity
             WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()
             """;
-        await using var tests = new TestSeries<Club>(() => new Club(new PostgresSpec { Replicas = 1 }));
+        await using var tests = await Series.StartAsync(() => new Club(new PostgresSpec { Replicas = 1 }));
         var server = tests.Fixture.GetServer<PostgresServer>();
         await tests.RunAsync(static () => { });
         await using var writer = new NpgsqlConnection(server.Instance.Access["connectionString"]);
@@ -47,7 +47,7 @@ public sealed class TerminatedSessionTests
     [Fact]
     public async Task The_crash_of_a_backend_is_not_taken_for_a_termination()
     {
-        await using var tests = new TestSeries<Club>(() => new Club(new PostgresSpec()));
+        await using var tests = await Series.StartAsync(() => new Club(new PostgresSpec()));
         var server = tests.Fixture.GetServer<PostgresServer>();
         await using var pool = NpgsqlDataSource.Create(server.Instance.Access["connectionString"]);
         await using var insert = pool.CreateCommand(Insert);

@@ -13,7 +13,7 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-confined-").FullName;
     private string _dump = "";
 
-    public async Task InitializeAsync() => _dump = await foreign.DumpAsync();
+    public async Task InitializeAsync() => _dump = await foreign.GetFirstDumpAsync();
 
     public async Task DisposeAsync()
     {

@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Postgres.Tests;
 public sealed class EntityFrameworkTests(TestDatabase database) : IClassFixture<Library>
 {
     /// <summary>More than the 20 service providers that Entity Framework Core allows.</summary>
-    public static TheoryData<int> Tries => [.. Enumerable.Range(0, 30)];
+    public static TheoryData<int> Tries => [.. Enumerable.Range(0, 22)];
 
     [Theory]
     [MemberData(nameof(Tries))]

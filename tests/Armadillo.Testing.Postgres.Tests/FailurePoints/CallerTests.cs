@@ -9,47 +9,23 @@ namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
 /// <summary>Whose requests hit a point.</summary>
 [Needs("pgbouncer")]
 [Slow]
-public sealed class CallerTests : IAsyncLifetime
+public sealed class CallerTests(SharedSeries<ObservedBank> series) : IClassFixture<SharedSeries<ObservedBank>>
 {
     private static readonly Fail _conflict = PostgresErrors.SerializationFailure.Once();
 
-    private TestSeries<ObservedBank> Tests => field ??= new(() => new());
+    private TestSeries<ObservedBank> Tests => series.Tests;
 
     private FailurePointSet Points => Tests.Fixture.Server.Instance.FailurePoints;
 
     private string ConnectionString => Tests.Fixture.ConnectionString;
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync() => Tests.DisposeAsync().AsTask();
-
-    [Theory]
-    [InlineData(true, "ERROR 40001", "by code without the execution context")]
-    [InlineData(false, "ok", "set Tests:HitDetachedWork")]
-    public async Task Work_without_an_execution_context_hits_the_point_of_an_action_or_is_named(bool isOn, string outcome, string text)
+    [Fact]
+    public async Task Work_without_an_execution_context_hits_the_point_of_an_action()
     {
-        await using var tests = new TestSeries<ObservedBank>(() => new() { HasLevel2Points = isOn });
-        var seen = "";
+        var output = await Tests.RunAsync(() => Points.SetDuringAsync(Requests.Writing("orders"), _conflict, async () =>
+            Assert.StartsWith("ERROR 40001", await ObserveAsync(() => OrderDetachedAsync(ConnectionString)), StringComparison.Ordinal)));
 
-        var (output, problems) = await tests.TryRunAsync(
-            () => tests.Fixture.Server.Instance.FailurePoints.SetDuringAsync(
-                Requests.Writing("orders"), _conflict, async () => seen = await ObserveAsync(OrderDetachedAsync)),
-            [tests.Fixture]);
-
-        Assert.StartsWith(outcome, seen, StringComparison.Ordinal);
-        Assert.Contains(text, isOn ? output : Assert.Single(problems).Message, StringComparison.Ordinal);
-
-        // HybridCache runs a factory like this.
-        Task OrderDetachedAsync()
-        {
-            var address = tests.Fixture.ConnectionString;
-            using var suppressed = ExecutionContext.SuppressFlow();
-            return Task.Run(async () =>
-            {
-                await using var connection = await OpenAsync(address);
-                await RunAsync(connection, Order);
-            });
-        }
+        Assert.Contains("by code without the execution context", output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -114,6 +90,17 @@ public sealed class CallerTests : IAsyncLifetime
         });
 
         Assert.Contains("a client that does not show its caller", output, StringComparison.Ordinal);
+    }
+
+    /// <summary>HybridCache runs a factory like this.</summary>
+    internal static Task OrderDetachedAsync(string connectionString)
+    {
+        using var suppressed = ExecutionContext.SuppressFlow();
+        return Task.Run(async () =>
+        {
+            await using var connection = await OpenAsync(connectionString);
+            await RunAsync(connection, Order);
+        });
     }
 
     private async Task CommitAsync()

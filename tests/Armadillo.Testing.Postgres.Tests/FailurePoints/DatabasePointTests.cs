@@ -88,12 +88,13 @@ public sealed class DatabasePointTests(ObservedBank bank, TestDatabase database)
 /// <summary>The points of tests that have their server to themselves.</summary>
 [Needs("pgbouncer")]
 [Slow]
-public sealed class ServerPointTests(ForeignServer foreign) : IClassFixture<ForeignServer>
+public sealed class ServerPointTests(ForeignServer foreign, SharedSeries<ObservedBank> series)
+    : IClassFixture<ForeignServer>, IClassFixture<SharedSeries<ObservedBank>>
 {
     [Fact]
     public async Task A_crash_at_a_request_has_its_report_and_the_next_test_finds_the_server_running()
     {
-        await using var tests = new TestSeries<ObservedBank>(() => new());
+        var tests = series.Tests;
         var bank = tests.Fixture;
 
         await tests.RunAsync(async () =>
@@ -119,7 +120,7 @@ public sealed class ServerPointTests(ForeignServer foreign) : IClassFixture<Fore
     [Fact]
     public async Task A_missed_point_says_what_it_has_ignored_and_the_reset_does_not_hit_it()
     {
-        await using var tests = new TestSeries<ObservedBank>(() => new());
+        var tests = series.Tests;
         var bank = tests.Fixture;
 
         var (_, problems) = await tests.TryRunAsync(
@@ -146,7 +147,7 @@ public sealed class ServerPointTests(ForeignServer foreign) : IClassFixture<Fore
     [Fact]
     public async Task A_miss_explains_schemas_and_routines_and_leaves_out_what_the_driver_asks()
     {
-        await using var tests = new TestSeries<ObservedBank>(() => new());
+        var tests = series.Tests;
 
         var (_, problems) = await tests.TryRunAsync(
             async () =>

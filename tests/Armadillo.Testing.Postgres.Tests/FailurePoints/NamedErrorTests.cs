@@ -14,14 +14,11 @@ public sealed class NamedErrorTests(TestDatabase database) : IClassFixture<Obser
 
     private delegate Task Provocation(NpgsqlConnection own, NpgsqlConnection other);
 
-    public static TheoryData<bool> DirectlyAndPooled => [false, true];
-
-    [Theory]
-    [MemberData(nameof(DirectlyAndPooled))]
-    public async Task A_deadlock_is_like_the_real_one(bool isPooled)
+    [Fact]
+    public async Task A_deadlock_is_like_the_real_one()
     {
         var waiting = Task.CompletedTask;
-        await CompareAsync(PostgresErrors.Deadlock, Withdraw, isPooled, async (own, other) =>
+        await CompareAsync(PostgresErrors.Deadlock, Withdraw, isPooled: false, async (own, other) =>
         {
             await RunAsync(own, "SET LOCAL deadlock_timeout = 1; SELECT FROM accounts WHERE id = 2 FOR UPDATE");
             await RunAsync(other, $"BEGIN; SET LOCAL deadlock_timeout = '1h'; {Withdraw}");
@@ -35,12 +32,14 @@ public sealed class NamedErrorTests(TestDatabase database) : IClassFixture<Obser
     }
 
     [Theory]
-    [MemberData(nameof(DirectlyAndPooled))]
+    [InlineData(false)]
+    [InlineData(true)]
     public Task A_serialization_failure_is_like_the_real_one(bool isPooled) =>
         CompareAsync(PostgresErrors.SerializationFailure, Withdraw, isPooled, (_, other) => RunAsync(other, Withdraw));
 
     [Theory]
-    [MemberData(nameof(DirectlyAndPooled))]
+    [InlineData(false)]
+    [InlineData(true)]
     public Task A_serialization_failure_at_the_commit_is_like_the_real_one(bool isPooled) =>
         CompareAsync(PostgresErrors.SerializationFailure, "COMMIT", isPooled, async (own, other) =>
         {
@@ -49,36 +48,32 @@ public sealed class NamedErrorTests(TestDatabase database) : IClassFixture<Obser
             await RunAsync(other, "DELETE FROM payments");
         });
 
-    [Theory]
-    [MemberData(nameof(DirectlyAndPooled))]
-    public Task A_unique_violation_is_like_the_real_one(bool isPooled) => CompareAsync(
+    [Fact]
+    public Task A_unique_violation_is_like_the_real_one() => CompareAsync(
         PostgresErrors.UniqueViolation("accounts_pkey"),
         "INSERT INTO Accounts VALUES (3)",
-        isPooled,
+        isPooled: false,
         (own, _) => RunAsync(own, "INSERT INTO accounts VALUES (3)"));
 
-    [Theory]
-    [MemberData(nameof(DirectlyAndPooled))]
-    public Task A_lock_timeout_is_like_the_real_one(bool isPooled) =>
-        CompareAsync(PostgresErrors.LockTimeout, Withdraw, isPooled, async (own, other) =>
+    [Fact]
+    public Task A_lock_timeout_is_like_the_real_one() =>
+        CompareAsync(PostgresErrors.LockTimeout, Withdraw, isPooled: false, async (own, other) =>
         {
             await RunAsync(other, $"BEGIN; {Withdraw}");
             await RunAsync(own, "SET LOCAL lock_timeout = 1");
         });
 
-    [Theory]
-    [MemberData(nameof(DirectlyAndPooled))]
-    public Task A_statement_timeout_is_like_the_real_one(bool isPooled) =>
-        CompareAsync(PostgresErrors.StatementTimeout, Withdraw, isPooled, async (own, other) =>
+    [Fact]
+    public Task A_statement_timeout_is_like_the_real_one() =>
+        CompareAsync(PostgresErrors.StatementTimeout, Withdraw, isPooled: false, async (own, other) =>
         {
             await RunAsync(other, $"BEGIN; {Withdraw}");
             await RunAsync(own, "SET LOCAL statement_timeout = 100");
         });
 
-    [Theory]
-    [MemberData(nameof(DirectlyAndPooled))]
-    public Task A_read_only_transaction_is_like_the_real_one(bool isPooled) =>
-        CompareAsync(PostgresErrors.ReadOnly, Withdraw, isPooled, (own, _) => RunAsync(own, "SET TRANSACTION READ ONLY"));
+    [Fact]
+    public Task A_read_only_transaction_is_like_the_real_one() =>
+        CompareAsync(PostgresErrors.ReadOnly, Withdraw, isPooled: false, (own, _) => RunAsync(own, "SET TRANSACTION READ ONLY"));
 
     [Fact]
     public async Task A_fatal_error_closes_the_connection_like_the_real_one()

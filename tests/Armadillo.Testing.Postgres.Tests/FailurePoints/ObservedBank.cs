@@ -1,13 +1,12 @@
 using System.Diagnostics;
 using System.Globalization;
-using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
 
 /// <summary>A server behind PgBouncer. Its table <c>traps</c> makes the writes to <c>payments</c> fail for real.</summary>
 [ObserveConnections]
-public sealed class ObservedBank() : PostgresFixture(SqlMigration.FromSql(Schema))
+public class ObservedBank() : PostgresFixture(SqlMigration.FromSql(Schema))
 {
     public const string Order = "INSERT INTO orders VALUES (1)";
     public const string Payment = "INSERT INTO payments VALUES (1)";
@@ -28,8 +27,6 @@ public sealed class ObservedBank() : PostgresFixture(SqlMigration.FromSql(Schema
         CREATE TRIGGER statement AFTER INSERT ON payments FOR EACH ROW EXECUTE FUNCTION spring();
         CREATE CONSTRAINT TRIGGER commit AFTER INSERT ON payments INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION spring();
         """;
-
-    public bool HasLevel2Points { get; init; } = true;
 
     public static async Task<NpgsqlConnection> OpenAsync(string connectionString)
     {
@@ -70,9 +67,6 @@ public sealed class ObservedBank() : PostgresFixture(SqlMigration.FromSql(Schema
         var lines = output.Split('\n').Where(line => line.StartsWith("ERROR", StringComparison.Ordinal) || line == "ROLLBACK");
         return string.Join('\n', lines);
     }
-
-    protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => options.ApplyLockTimeouts = options.HitDetachedWork = HasLevel2Points);
 
     protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true, Superuser = true };
 }

@@ -47,15 +47,15 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
     [Fact]
     public async Task Only_the_setting_opens_a_dump_and_does_so_across_resets_although_the_cache_has_its_owners()
     {
-        var spec = new PostgresSpec { Migrations = [await SaveAsync(await DumpAsync(Everything))], CacheDirectory = Cache };
-        await using (var earlier = await StartAsync(spec))
+        var spec = await CreateCachedSpecAsync(await SaveAsync(await DumpAsync(Everything)));
+        await using (var earlier = await StartAsync(spec with { OwnDumpedObjects = false }))
         {
             const string Owner = "SELECT tableowner::text FROM pg_tables WHERE tablename = 'teas'";
             Assert.Equal("postgres", await earlier.Queue.MainDatabase.ExecuteScalarAsync<string>(Owner));
             Assert.Matches("OWNER TO postgres.*Postgres:OwnDumpedObjects.*level 2", await ExplainAsync(earlier, "TABLE teas"));
         }
 
-        await using var tests = new TestSeries<TeaRoom>(() => new TeaRoom(spec with { OwnDumpedObjects = true }));
+        await using var tests = new TestSeries<TeaRoom>(() => new TeaRoom(spec));
         await tests.RunAsync(AddTeaAsync);
         await tests.RunAsync(AddTeaAsync);
         await tests.RunAsync(() => QueryAsync(tests.Fixture.ConnectionString, UseEverything));
@@ -71,8 +71,6 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
         await using var server = await StartAsync(new PostgresSpec
         {
             Migrations = [Migration.FromSql("CREATE ROLE shopkeeper"), dump],
-            OwnDumpedObjects = true,
-            InheritRoles = false,
         });
 
         Assert.Equal(3L, await QueryAsync(server.ConnectionString, $"SET ROLE shopkeeper; {AddTea}"));
@@ -86,8 +84,6 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
         await using var server = await StartAsync(new PostgresSpec
         {
             Migrations = [Migration.FromSql(Roles.ApplicationUserTests.Notes + "CREATE ROLE shopkeeper IN ROLE support"), dump],
-            OwnDumpedObjects = true,
-            InheritRoles = false,
         });
 
         Assert.Equal(1L, await QueryAsync(server.ConnectionString, Roles.ApplicationUserTests.Count));
@@ -184,7 +180,7 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
     }
 
     private PostgresSpec OnSharedServer(params Migration[] migrations) =>
-        new() { ExistingServer = _foreign.ConnectionString, Migrations = migrations, OwnDumpedObjects = true };
+        new() { ExistingServer = _foreign.ConnectionString, Migrations = migrations };
 
     private async Task<Migration> SaveAsync(string dump) => Migration.FromFile(await WriteFileAsync("dump.sql", dump));
 

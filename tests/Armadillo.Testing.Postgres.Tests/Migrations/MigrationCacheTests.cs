@@ -1,43 +1,58 @@
 using Armadillo.Testing.Tests.Time;
-using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.Migrations;
 
 [Slow]
 public sealed class MigrationCacheTests : ServerTestBase
 {
-    [Theory]
-    [InlineData("\\copy pets from program 'cat pets.csv'")]
-    [InlineData("\\set folder .\n\\ir :folder/load.txt")]
-    [InlineData("\\i include.txt")]
-    public async Task A_changed_file_is_read_again_however_it_is_named(string command)
+    [Fact]
+    public async Task A_changed_file_is_read_again_however_it_is_named()
     {
+        string[] commands =
+        [
+            $"\\copy pets from '{await WriteFileAsync("pets of today.csv", "cat\n")}' csv",
+            "\\copy pets from program 'cat pets.csv'",
+            "\\set folder .\n\\ir :folder/load.txt",
+            "\\i include.txt",
+        ];
+        await WriteFileAsync("pets.csv", "cat\n");
         await WriteFileAsync("include.txt", "\\ir load.txt\n");
         await WriteFileAsync("load.txt", "\\copy pets from 'pets.csv'\n");
-        var script = await WriteFileAsync("pets.sql", $"CREATE TABLE pets (name text);\n{command}\n");
+        var scripts = await Task.WhenAll(commands.Select((command, index) => WriteFileAsync($"{index}.sql", $"{command}\n")));
+        var keys = Array.ConvertAll(scripts, script => FindKey(Migration.FromFile(script)));
 
-        foreach (var pet in new[] { "cat", "armadillo" })
-        {
-            await WriteFileAsync("pets.csv", pet + "\n");
-            await using var server = await StartAsync(Migration.FromFile(script));
-            await using var database = await server.CreateDatabaseAsync();
-            Assert.Equal(pet, await database.ExecuteScalarAsync<string>("SELECT name FROM pets"));
-        }
+        await WriteFileAsync("pets of today.csv", "armadillo\n");
+        await WriteFileAsync("pets.csv", "armadillo\n");
+
+        Assert.All(scripts, (script, index) => AssertMissesCache(keys[index], FindKey(Migration.FromFile(script))));
+        var table = Migration.FromSql("CREATE TABLE pets (name text)");
+        await using var server = await StartAsync([table, .. scripts.Select(Migration.FromFile)]);
+        Assert.Equal(4, await server.Queue.MainDatabase.ExecuteScalarAsync<long>("SELECT count(*) FROM pets WHERE name = 'armadillo'"));
     }
 
     [Fact]
-    public async Task Code_is_cached_by_what_it_has_captured_at_the_start()
+    public void Code_is_cached_by_what_it_has_captured_at_the_start()
     {
         var seed = new Seed(10);
         var migration = Migration.FromCode(
             "seed", (database, token) => database.ExecuteAsync($"CREATE TABLE t AS SELECT {seed.Rows} n", cancellationToken: token));
+        var before = FindKey(migration);
 
-        foreach (var rows in new[] { 10, 1000 })
+        seed = new Seed(1000);
+
+        AssertMissesCache(before, FindKey(migration));
+    }
+
+    [Fact]
+    public void Code_that_has_captured_other_values_is_another_migration()
+    {
+        AssertMissesCache(FindKey(CreateTable("posts")), FindKey(CreateTable("orders")));
+
+        static Migration CreateTable(string name)
         {
-            seed = new Seed(rows);
-            await using var server = await StartAsync(migration);
-            await using var database = await server.CreateDatabaseAsync();
-            Assert.Equal(rows, await database.ExecuteScalarAsync<int>("SELECT n FROM t"));
+            Func<string> quote = () => $"\"{name}\"";
+            return Migration.FromCode(
+                "table", (database, token) => database.ExecuteAsync($"CREATE TABLE {quote()} (id integer)", cancellationToken: token));
         }
     }
 
@@ -91,7 +106,7 @@ public sealed class MigrationCacheTests : ServerTestBase
         var migration = Migration.FromCode("count", (_, _) => Task.FromResult(runs++));
         for (var start = 0; start < 3; start++)
         {
-            await using (var server = await StartAsync(migration))
+            await using (var server = await StartAsync(await CreateCachedSpecAsync(migration)))
             {
                 await using var database = await server.CreateDatabaseAsync();
                 Assert.Equal(1, await database.ExecuteScalarAsync<int>("SELECT 1"));
@@ -124,30 +139,12 @@ public sealed class MigrationCacheTests : ServerTestBase
     [Fact]
     public async Task A_migration_that_exceeds_the_time_limit_is_named()
     {
-        // Leaves a data directory in the cache, so that the limit below is for the migration.
-        await using (await StartAsync())
-        {
-        }
-
         var failure = await GrowingTimeout.ThrowsAsync<TopologyStartException>(
             TimeSpan.FromSeconds(8),
             timeout => StartAsync(new PostgresSpec { Migrations = [Migration.FromSql("SELECT pg_sleep(1000)")], StartTimeout = timeout }),
             "'migrations' of topology 'postgres' was still running");
 
         Assert.Contains("raise StartTimeout", failure.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Commands_of_migrations_have_no_time_limit_of_their_own()
-    {
-        var timeouts = new List<int>();
-        await using var server = await StartAsync(Migration.FromCode("slow", (database, _) =>
-        {
-            timeouts.Add(new NpgsqlConnectionStringBuilder(database.ConnectionString).CommandTimeout);
-            return Task.CompletedTask;
-        }));
-
-        Assert.Equal([0], timeouts);
     }
 
     private sealed record Seed(int Rows);

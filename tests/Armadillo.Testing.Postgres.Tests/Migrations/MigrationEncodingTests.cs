@@ -8,37 +8,28 @@ public sealed class MigrationEncodingTests : ServerTestBase
     private const string DownPart = "-- migrate:down\r\nDROP TABLE t;\r\n";
 
     [Theory]
-    [MatrixData("")]
+    [InlineData("")]
     [InlineData(DownPart)]
-    public async Task Files_that_differ_only_in_bytes_of_Latin_1_have_their_own_results(string end)
-    {
-        foreach (var name in new[] { "é", "ü" })
-        {
-            var sql = $"SET client_encoding = 'LATIN1';\nCREATE TABLE t AS SELECT '{name}\r\n'::text AS name;\n{end}";
-
-            Assert.Equal($"{name}\r\n", await ReadNameAsync(Encoding.Latin1.GetBytes(sql)));
-        }
-    }
+    public async Task Files_that_differ_only_in_bytes_of_Latin_1_have_their_own_results(string end) => AssertMissesCache(
+        FindKey(await SaveAsync("a.sql", ComposeLatin1("é", end))), FindKey(await SaveAsync("a.sql", ComposeLatin1("ü", end))));
 
     [Fact]
-    public async Task Large_files_that_differ_in_one_row_have_their_own_results()
-    {
-        var rows = string.Concat(Enumerable.Repeat(new string('a', 300) + "\n", 2000));
-        foreach (var name in new[] { "y", "z" })
-        {
-            var sql = $"CREATE TABLE r (a text);\nCOPY r FROM stdin;\n{rows}{name}\n{rows}\\.\n"
-                + $"CREATE TABLE t AS SELECT max(a) || count(*) AS name FROM r;\n{DownPart}";
-
-            Assert.Equal($"{name}4001", await ReadNameAsync(Encoding.ASCII.GetBytes(sql)));
-        }
-    }
+    public async Task Large_files_that_differ_in_one_row_have_their_own_results() =>
+        AssertMissesCache(FindKey(await SaveAsync("a.sql", ComposeLarge("y"))), FindKey(await SaveAsync("a.sql", ComposeLarge("z"))));
 
     [Fact]
-    public async Task A_file_with_a_byte_order_mark_and_a_down_part_finds_what_it_includes()
+    public async Task Files_with_a_down_part_keep_their_Latin_1_their_many_rows_and_what_they_include_after_a_byte_order_mark()
     {
-        await WriteFileAsync("table.sql", "CREATE TABLE t AS SELECT 'Łukasz'::text AS name;");
+        await WriteFileAsync("row.sql", "INSERT INTO t VALUES ('Łukasz');");
 
-        Assert.Equal("Łukasz", await ReadNameAsync(Encoding.UTF8.GetBytes($"\uFEFF-- migrate:up\r\n\\ir table.sql\r\n{DownPart}")));
+        await using var server = await StartAsync(
+            Migration.FromSql("CREATE TABLE t (name text)"),
+            await SaveAsync("latin.sql", ComposeLatin1("é", DownPart)),
+            await SaveAsync("large.sql", ComposeLarge("y")),
+            await SaveAsync("mark.sql", Encoding.UTF8.GetBytes($"\uFEFF-- migrate:up\r\n\\ir row.sql\r\n{DownPart}")));
+
+        var names = await server.Queue.MainDatabase.ExecuteScalarAsync<string[]>("SELECT array_agg(name) FROM t");
+        Assert.Equal(["é\r\n", "y4001", "Łukasz"], names!);
     }
 
     [Theory]
@@ -48,7 +39,7 @@ public sealed class MigrationEncodingTests : ServerTestBase
     {
         var script = Encoding.Latin1.GetBytes($"SELECT 1;\nCREATE TABLE t AS SELECT 'é' AS name;\n{end}");
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => ReadNameAsync(script));
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => RunAsync(script));
 
         Assert.Contains($"{expected}:  invalid byte sequence", failure.Message, StringComparison.Ordinal);
     }
@@ -58,7 +49,7 @@ public sealed class MigrationEncodingTests : ServerTestBase
     [InlineData("")]
     public async Task UTF_16_is_refused(string mark)
     {
-        var failure = await Assert.ThrowsAsync<SpecException>(() => ReadNameAsync(Encoding.Unicode.GetBytes($"{mark}SELECT 1;\n")));
+        var failure = await Assert.ThrowsAsync<SpecException>(() => RunAsync(Encoding.Unicode.GetBytes($"{mark}SELECT 1;\n")));
 
         Assert.Contains("a.sql', line 1: psql cannot read UTF-16", failure.Message, StringComparison.Ordinal);
     }
@@ -98,12 +89,21 @@ public sealed class MigrationEncodingTests : ServerTestBase
         byte[] Compose(string path) => Encoding.Latin1.GetBytes($"SELECT 'é', '{data}';\r\n\\copy t from '{path}'\r\n");
     }
 
-    private async Task<string?> ReadNameAsync(byte[] script)
+    private static byte[] ComposeLatin1(string name, string end) =>
+        Encoding.Latin1.GetBytes($"SET client_encoding = 'LATIN1';\nINSERT INTO t VALUES ('{name}\r\n');\n{end}");
+
+    private static byte[] ComposeLarge(string name)
     {
-        var path = Path.Combine(Root, "a.sql");
-        await File.WriteAllBytesAsync(path, script);
-        await using var server = await StartAsync(Migration.FromFile(path));
-        await using var database = await server.CreateDatabaseAsync();
-        return await database.ExecuteScalarAsync<string>("SELECT name FROM t");
+        var rows = string.Concat(Enumerable.Repeat(new string('a', 300) + "\n", 2000));
+        return Encoding.ASCII.GetBytes($"CREATE TABLE r (a text);\nCOPY r FROM stdin;\n{rows}{name}\n{rows}\\.\n"
+            + $"INSERT INTO t SELECT max(a) || count(*) FROM r;\n{DownPart}");
     }
+
+    private async Task<Migration> SaveAsync(string name, byte[] script)
+    {
+        await File.WriteAllBytesAsync(Path.Combine(Root, name), script);
+        return Migration.FromFile(Path.Combine(Root, name));
+    }
+
+    private async Task RunAsync(byte[] script) => await (await StartAsync(await SaveAsync("a.sql", script))).DisposeAsync();
 }

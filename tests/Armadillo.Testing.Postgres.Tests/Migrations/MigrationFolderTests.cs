@@ -31,15 +31,14 @@ public sealed class MigrationFolderTests : ServerTestBase
             "-- migrate:up\nCREATE TEMP TABLE u ON COMMIT DROP AS TABLE shop.t;\nINSERT INTO shop.t TABLE u\n-- migrate:down\nSELECT 1/0;\n"
             + "-- migrate:up transaction:false\nVACUUM shop.t;\n-- migrate:down\n");
 
-        foreach (var owner in new[] { "Zoë", "Ann" })
-        {
-            var flyway = SqlMigration.FromTool(MigrationTool.Flyway, Folder, new Dictionary<string, string> { ["owner"] = owner });
-            await using var server = await StartAsync([.. flyway, .. Migration.FromDirectory(Path.Combine(Root, "more"))]);
-            await using var database = await server.CreateDatabaseAsync();
+        await using var server = await StartAsync([.. ReadFlyway("Zoë"), .. Migration.FromDirectory(Path.Combine(Root, "more"))]);
 
-            Assert.Equal(owner + owner, await database.ExecuteScalarAsync<string>("SELECT string_agg(name, '') FROM shop.t"));
-            Assert.Contains(server.Topology.Events.Events, item => item is Note { Text: "Order: V1__a.sql, V2__b.sql, V3__c.sql." });
-        }
+        Assert.Equal("ZoëZoë", await server.Queue.MainDatabase.ExecuteScalarAsync<string>("SELECT string_agg(name, '') FROM shop.t"));
+        Assert.Contains(server.Topology.Events.Events, item => item is Note { Text: "Order: V1__a.sql, V2__b.sql, V3__c.sql." });
+        AssertMissesCache(FindKey(ReadFlyway("Zoë")), FindKey(ReadFlyway("Ann")));
+
+        Migration[] ReadFlyway(string owner) =>
+            [.. SqlMigration.FromTool(MigrationTool.Flyway, Folder, new Dictionary<string, string> { ["owner"] = owner })];
     }
 
     [Fact]
@@ -82,7 +81,7 @@ public sealed class MigrationFolderTests : ServerTestBase
     {
         await WriteFileAsync("db/1_a.up.sql", "CREATE TABLE t ();");
         await WriteFileAsync("db/1_a.down.sql", "DROP TABLE t;");
-        var spec = new PostgresSpec { Migrations = Migration.FromDirectory(Folder), CacheDirectory = Cache };
+        var spec = await CreateCachedSpecAsync([.. Migration.FromDirectory(Folder)]);
 
         for (var start = 0; start < 2; start++)
         {

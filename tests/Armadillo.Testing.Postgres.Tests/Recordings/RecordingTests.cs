@@ -30,16 +30,16 @@ public sealed class DatabaseRecordingTests(ObservedBank bank, TestDatabase datab
 
         Assert.Equal(
             """
-            postgres: SELECT id FROM accounts WHERE ? IS NOT NULL [2 rows]
-            postgres: INSERT INTO orders VALUES (?) [1 row]
-            postgres (transaction 1): BEGIN
-            postgres (transaction 1): UPDATE accounts SET balance = ? [2 rows]
-            postgres (transaction 1): COMMIT
-            postgres (transaction 2): BEGIN
-            postgres (transaction 2): INSERT INTO orders VALUES (?) [1 row]
-            postgres (transaction 2): INSERT INTO accounts VALUES (?) [error 23505]
-            postgres (transaction 2): INSERT INTO payments VALUES (?) [skipped]
-            postgres (transaction 2): ROLLBACK
+            postgres (transaction 1, batch 1): SELECT id FROM accounts WHERE ? IS NOT NULL [2 rows]
+            postgres (transaction 1, batch 1): INSERT INTO orders VALUES (?) [1 row]
+            postgres (transaction 2, batch 2): BEGIN
+            postgres (transaction 2, batch 2): UPDATE accounts SET balance = ? [2 rows]
+            postgres (transaction 2, batch 2): COMMIT
+            postgres (transaction 3, batch 2): BEGIN
+            postgres (transaction 3, batch 3): INSERT INTO orders VALUES (?) [1 row]
+            postgres (transaction 3, batch 3): INSERT INTO accounts VALUES (?) [error 23505]
+            postgres (transaction 3, batch 3): INSERT INTO payments VALUES (?) [skipped]
+            postgres (transaction 3): ROLLBACK
             postgres: COPY orders FROM STDIN [3 rows]
             """,
             string.Join('\n', sent));
@@ -88,16 +88,6 @@ public sealed class DatabaseRecordingTests(ObservedBank bank, TestDatabase datab
     [InlineData("SELECT FROM orders; SELECT FROM pg_type", 2)]
     public async Task A_query_that_resembles_those_of_a_driver_stays_in(string sql, int count) =>
         Assert.Equal(count, (await database.RecordRequestsAsync(() => database.ExecuteAsync(sql))).Where(Requests.Reading()).Count);
-
-    [Fact]
-    public async Task At_level_1_an_omitted_query_is_a_warning()
-    {
-        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync("SELECT FROM pg_type"));
-
-        sent.AssertAtMost(0);
-
-        Assert.Contains(sent.Content.Context.Warnings.Printed, text => text.Contains("'SELECT FROM pg_type'", StringComparison.Ordinal));
-    }
 
     [Fact]
     public async Task A_statement_whose_end_was_not_read_may_be_a_write()

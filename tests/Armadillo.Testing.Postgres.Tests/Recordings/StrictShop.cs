@@ -1,8 +1,5 @@
-using Microsoft.Extensions.DependencyInjection;
-
 namespace Armadillo.Testing.Postgres.Tests.Recordings;
 
-/// <summary>Records as level 2 does.</summary>
 [ObserveConnections]
 public sealed class StrictShop() : PostgresFixture(SqlMigration.FromSql(Schema))
 {
@@ -16,10 +13,4 @@ public sealed class StrictShop() : PostgresFixture(SqlMigration.FromSql(Schema))
         CREATE AGGREGATE place_all(int) (sfunc = place_next, stype = int);
         CREATE PROCEDURE place_one() LANGUAGE sql AS 'INSERT INTO orders VALUES (1)';
         """;
-
-    protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(options =>
-    {
-        options.DetailedRecordings = true;
-        options.StrictRecordings = true;
-    });
 }

@@ -50,10 +50,10 @@ public sealed class ApplicationUserTests : ServerTestBase
     [Needs("pgbouncer")]
     public async Task It_holds_from_the_cache_through_PgBouncer_on_a_replica_and_across_resets()
     {
-        var spec = CreateSpec(Grant) with { CacheDirectory = Cache };
+        var spec = CreateSpec(Grant) with { CacheDirectory = (await CreateCachedSpecAsync()).CacheDirectory };
         await (await StartAsync(spec)).DisposeAsync();
         spec = spec with { PgBouncer = true, Replicas = 1, Password = "chosen password" };
-        await using var tests = new TestSeries<Observed>(() => new Observed(spec));
+        await using var tests = new TestSeries<Observed>(() => new Observed { InitialSpec = spec });
 
         foreach (var change in new[] { "DELETE FROM notes", "DROP POLICY own ON notes", "SELECT" })
         {
@@ -129,17 +129,16 @@ public sealed class ApplicationUserTests : ServerTestBase
         Assert.Equal("tea", await QueryAsync(server.OwnerConnectionString, "SELECT pairs -> 'kind' FROM tags"));
     }
 
-    [Theory]
-    [InlineData("tester")]
-    [InlineData("postgres")]
-    public async Task A_view_that_escapes_forced_policies_is_named(string owner)
+    [Fact]
+    public async Task A_view_that_escapes_forced_policies_is_named()
     {
-        await using var server = await StartAsync(CreateSpec($"""
-            CREATE VIEW everyone AS TABLE notes; ALTER VIEW everyone OWNER TO {owner};
+        await using var server = await StartAsync(CreateSpec("""
+            CREATE VIEW everyone AS TABLE notes;
+            CREATE VIEW everything AS TABLE notes; ALTER VIEW everything OWNER TO postgres;
             CREATE VIEW mine WITH (security_invoker = on) AS TABLE notes
             """));
 
-        Assert.Contains("no effect inside everyone, because", SpecFixture.ReadWarnings(server.Topology), StringComparison.Ordinal);
+        Assert.Matches("no effect inside everyone, everything, because", SpecFixture.ReadWarnings(server.Topology));
         await Assert.ThrowsAsync<NotSupportedException>(() => server.Instances.CreateAsync("blog"));
     }
 
@@ -162,8 +161,5 @@ public sealed class ApplicationUserTests : ServerTestBase
     };
 
     [ObserveConnections]
-    private sealed class Observed(PostgresSpec server) : PostgresFixture
-    {
-        protected override PostgresSpec Configure(PostgresSpec spec) => server;
-    }
+    private sealed class Observed : PostgresFixture;
 }

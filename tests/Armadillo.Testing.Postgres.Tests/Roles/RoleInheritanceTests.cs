@@ -21,9 +21,10 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
     };
 
     [Fact]
-    public async Task By_default_the_user_inherits_with_a_warning_and_the_cache_keeps_both_apart()
+    public async Task With_the_setting_the_user_inherits_with_a_warning_and_the_cache_keeps_both_apart()
     {
-        await using (var server = await StartAsync(_spec))
+        var spec = await CreateCachedSpecAsync([.. _spec.Migrations]);
+        await using (var server = await StartAsync(spec with { InheritRoles = true }))
         {
             Assert.Equal(3L, await QueryAsync(server.ConnectionString, $"DELETE FROM ledger; {Count}"));
             Assert.Matches(
@@ -31,7 +32,7 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
                 SpecFixture.ReadWarnings(server.Topology));
         }
 
-        await AssertInheritsNothingAsync(_spec);
+        await AssertInheritsNothingAsync(spec);
     }
 
     [Fact]
@@ -39,7 +40,6 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
     {
         await using var server = await StartAsync(new PostgresSpec
         {
-            InheritRoles = false,
             Migrations =
             [
                 Migration.FromSql(Notes + """
@@ -72,7 +72,7 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
 
     private async Task AssertInheritsNothingAsync(PostgresSpec spec)
     {
-        await using var server = await StartAsync(spec with { InheritRoles = false });
+        await using var server = await StartAsync(spec);
         await using var database = await server.CreateDatabaseAsync();
 
         await database.ExecuteAsync("CREATE TABLE more (); TABLE ledger");

@@ -9,8 +9,9 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 
-namespace Armadillo.Testing.Postgres.Tests.Baselines;
+namespace Armadillo.Testing.Postgres.Tests.Level1;
 
+/// <summary>The inference finds the fixture in a field of the factory.</summary>
 [Slow]
 public sealed partial class InProcessApplicationTests
 {
@@ -19,7 +20,7 @@ public sealed partial class InProcessApplicationTests
     [Fact]
     public async Task Every_test_finds_what_the_application_created_at_its_start()
     {
-        await using var tests = new TestSeries<PostgresFixture>(() => new PostgresFixture());
+        await using var tests = new TestSeries<PostgresFixture>(() => new(), Level1Run.Create());
         await using var host = new NotesHost(tests.Fixture);
         await tests.Fixture.StartAsync();
 
@@ -61,7 +62,7 @@ public sealed partial class InProcessApplicationTests
     [Fact]
     public async Task Two_applications_do_not_share_a_server()
     {
-        await using var tests = new TestSeries<PostgresFixture>(() => new PostgresFixture());
+        await using var tests = new TestSeries<PostgresFixture>(() => new(), Level1Run.Create());
         await using var other = tests.Create(() => new PostgresFixture());
         await using var host = new NotesHost(tests.Fixture);
         await using var otherHost = new NotesHost(other);

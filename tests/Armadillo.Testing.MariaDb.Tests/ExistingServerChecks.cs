@@ -56,7 +56,7 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
 
     public Task AssertResetsAndCopiesAsync(MariaDbSpec spec) => AssertLeavesNoTraceAsync(async () =>
     {
-        await using var tests = new TestSeries<Guest>(() => new Guest(spec));
+        await using var tests = await Series.StartAsync(() => new Guest(spec));
         var main = tests.Fixture.ConnectionString;
         await using var application = new MySqlConnection($"{main};Pooling=false");
         await application.OpenAsync();

@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Globalization;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.RequestFailures;
-using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Tests;
@@ -20,9 +19,6 @@ public class ObservedMariaDb() : MariaDbFixture(SqlMigration.FromSql(Schema))
         """;
 
     protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Superuser = true };
-
-    protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(static options => options.ApplyLockTimeouts = true);
 }
 
 public sealed class ObservedMySql : ObservedMariaDb
@@ -36,6 +32,7 @@ public sealed class MariaDbFailurePointTests(ObservedMariaDb fixture, TestMariaD
     : FailurePointChecks(fixture, database), IClassFixture<ObservedMariaDb>;
 
 [Needs("mysql")]
+[MatrixOnly(nameof(MariaDbFailurePointTests))]
 [Slow]
 [ExclusiveAccess]
 public sealed class MySqlFailurePointTests(ObservedMySql fixture, TestMariaDb database)

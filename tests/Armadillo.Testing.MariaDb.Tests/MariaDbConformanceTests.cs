@@ -41,7 +41,9 @@ public sealed class FurnishedMariaDb : TopologyFixture<MariaDbSpec>
         SET GLOBAL max_connections = 321, GLOBAL time_zone = '+02:00';
         """;
 
-    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Migrations = [MariaDbMigration.FromSql(Schema)] };
+    /// <summary>The time zones would be most of each dump.</summary>
+    protected override MariaDbSpec Configure(MariaDbSpec spec) =>
+        spec with { Migrations = [MariaDbMigration.FromSql(Schema)], LoadTimeZones = false };
 }
 
 public sealed class MariaDbConformanceTests(ITestOutputHelper output)

@@ -1,13 +1,29 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.MariaDb.Tests;
 
-public sealed class ForeignMariaDb() : MariaDbFixture(MariaDbMigration.FromSql(ExistingServerChecks.ForeignData));
-
-public sealed class MariaDbExistingServerTests(MariaDbServer host) : IClassFixture<ForeignMariaDb>
+/// <summary>A server of others. It has no reset, because its tests leave no trace.</summary>
+public sealed class ForeignServer : IAsyncLifetime
 {
-    private readonly ExistingServerChecks _checks = new(host, "mariadb-dump");
+    private KitTopology? _topology;
+
+    public MariaDbServer Server => _topology!.Get<MariaDbServer>();
+
+    public async Task InitializeAsync() =>
+        _topology = await KitTopology.StartAsync(new MariaDbSpec { Migrations = [SqlMigration.FromSql(ExistingServerChecks.ForeignData)] });
+
+    public Task DisposeAsync() => _topology?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+}
+
+[CollectionDefinition(nameof(ForeignServer))]
+public sealed class SharedForeignServer : ICollectionFixture<ForeignServer>;
+
+[Collection(nameof(ForeignServer))]
+public sealed class MariaDbExistingServerTests(ForeignServer foreign)
+{
+    private readonly ExistingServerChecks _checks = new(foreign.Server, "mariadb-dump");
 
     [Fact]
     public Task The_database_is_reset_and_copied_and_nothing_else_changes() => _checks.AssertResetsAndCopiesAsync(_checks.Spec with
@@ -56,7 +72,7 @@ public sealed class MariaDbExistingServerTests(MariaDbServer host) : IClassFixtu
     {
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
         await using var topology = await services.GetRequiredService<ITopologyStarter>()
-            .StartAsync(_checks.Spec with { ExistingServer = host.ConnectionString, Superuser = true });
+            .StartAsync(_checks.Spec with { ExistingServer = foreign.Server.ConnectionString, Superuser = true });
 
         Assert.Equal("1", await MariaDbQuery.RunAsync(topology.Instances[0].Access["connectionString"], "SELECT id FROM theirs.notes"));
     });

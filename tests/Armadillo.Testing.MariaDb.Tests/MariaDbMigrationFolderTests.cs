@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.MariaDb.Tests;
@@ -34,6 +35,18 @@ public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
         var spec = new MariaDbSpec { Migrations = [.. SqlMigration.FromDirectory(_directory), .. SqlMigration.FromDirectory(subfolder)] };
 
         Assert.Equal(["V1__a.sql", "V2__b.sql"], spec.Migrations.Select(migration => Path.GetFileName(migration.Name)));
+    }
+
+    [Fact]
+    [NeedsNoServer]
+    public void Included_files_are_inputs_of_the_spec()
+    {
+        File.WriteAllText(Path.Combine(_directory, "rows.csv"), "1", Encoding.UTF8);
+        File.WriteAllText(Path.Combine(_directory, "part.sql"), "LOAD DATA LOCAL INFILE 'rows.csv' INTO TABLE t;", Encoding.UTF8);
+        File.WriteAllText(Path.Combine(_directory, "main.sql"), "SOURCE part.sql;\r\n", Encoding.UTF8);
+        ITopologySpec spec = new MariaDbSpec { Migrations = [MariaDbMigration.FromFile(Path.Combine(_directory, "main.sql"))] };
+
+        Assert.Equal(["main.sql", "part.sql", "rows.csv"], spec.FindInputFiles().Select(Path.GetFileName));
     }
 
     private async Task CheckTransactionsAsync(string? executable)

@@ -3,7 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.MariaDb.Tests;
 
-public sealed class MariaDbMigrationTests : IAsyncLifetime
+/// <summary>A script that must fail runs on an existing server, because a new one takes seconds to install.</summary>
+[Collection(nameof(ForeignServer))]
+public sealed class MariaDbMigrationTests(ForeignServer foreign) : IAsyncLifetime
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-mariadb-").FullName;
     private readonly ServiceProvider _services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
@@ -24,13 +26,13 @@ public sealed class MariaDbMigrationTests : IAsyncLifetime
         var rows = string.Concat(Enumerable.Repeat($"INSERT INTO t VALUES ('{new string('x', 300)}');\n", 4000));
         var script = Write("main.sql", $"CREATE TABLE t (c text); BEGIN;\n{rows}{last}", Encoding.Latin1);
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(script));
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartOnHostAsync(script));
 
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_file_means_what_it_means_to_the_client()
+    public async Task A_file_means_what_it_means_to_the_client_and_rows_and_accounts_survive_a_kill()
     {
         Write("part.sql", "INSERT INTO t (name) VALUES ('part');", Encoding.Latin1);
         await using var topology = await StartAsync(
@@ -43,7 +45,14 @@ public sealed class MariaDbMigrationTests : IAsyncLifetime
                 Encoding.UTF8));
 
         const string Query = "SELECT concat(group_concat(ifnull(name, hex(raw))), two()) FROM t";
-        Assert.Equal("Ł,ż,89504E47FF,ü,part2", await MariaDbQuery.RunAsync(topology.Instances[0].Access["connectionString"], Query));
+        var (server, connectionString) = (topology.Instances[0], topology.Instances[0].Access["connectionString"]);
+        Assert.Equal("Ł,ż,89504E47FF,ü,part2", await MariaDbQuery.RunAsync(connectionString, Query));
+        await MariaDbQuery.RunAsync(connectionString, "CREATE USER root@'::1'; CREATE TABLE u (id int); INSERT INTO u VALUES (1)");
+
+        await server.KillAsync();
+        await server.RestartAsync();
+
+        Assert.Equal("1", await MariaDbQuery.RunAsync(connectionString, "SELECT count(*) FROM u, mysql.global_priv WHERE host = '::1'"));
     }
 
     [Theory]
@@ -55,7 +64,7 @@ public sealed class MariaDbMigrationTests : IAsyncLifetime
     {
         Write("part.sql", "DO 0;\nSELECT nothing;", Encoding.Latin1);
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(Write("main.sql", script, Encoding.Latin1)));
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartOnHostAsync(Write("main.sql", script, Encoding.Latin1)));
 
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
@@ -71,38 +80,16 @@ public sealed class MariaDbMigrationTests : IAsyncLifetime
         Write("rows.csv", "Bern\nZürich\n", Encoding.Latin1);
         var main = Write("main.sql", bytes.Replace('~', '\0'), Encoding.Latin1);
 
-        var failure = await Assert.ThrowsAnyAsync<Exception>(() => StartAsync(main));
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => StartOnHostAsync(main));
 
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    [NeedsNoServer]
-    public void Included_files_are_inputs_of_the_spec()
-    {
-        Write("rows.csv", "1", Encoding.UTF8);
-        Write("part.sql", "LOAD DATA LOCAL INFILE 'rows.csv' INTO TABLE t;", Encoding.UTF8);
-        ITopologySpec spec = new MariaDbSpec { Migrations = [Write("main.sql", "SOURCE part.sql;\r\n", Encoding.UTF8)] };
-
-        Assert.Equal(["main.sql", "part.sql", "rows.csv"], spec.FindInputFiles().Select(Path.GetFileName));
-    }
-
-    [Fact]
-    public async Task Rows_and_accounts_survive_a_kill()
-    {
-        await using var topology = await StartAsync();
-        var server = topology.Instances[0];
-        var connectionString = server.Access["connectionString"];
-        await MariaDbQuery.RunAsync(connectionString, "CREATE USER root@'::1'; CREATE TABLE t (id int); INSERT INTO t VALUES (1)");
-
-        await server.KillAsync();
-        await server.RestartAsync();
-
-        Assert.Equal("1", await MariaDbQuery.RunAsync(connectionString, "SELECT count(*) FROM t, mysql.global_priv WHERE host = '::1'"));
-    }
-
     private Task<Topology> StartAsync(params MariaDbMigration[] migrations) =>
         _services.GetRequiredService<ITopologyStarter>().StartAsync(new MariaDbSpec { Migrations = migrations });
+
+    private Task<Topology> StartOnHostAsync(MariaDbMigration migration) => _services.GetRequiredService<ITopologyStarter>()
+        .StartAsync(new MariaDbSpec { ExistingServer = foreign.Server.ConnectionString, Migrations = [migration] });
 
     private MariaDbMigration Write(string name, string text, Encoding encoding)
     {

@@ -3,6 +3,12 @@ using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Tests;
 
+public sealed class ForeignMariaDb() : MariaDbFixture(MariaDbMigration.FromSql(ExistingServerChecks.ForeignData))
+{
+    /// <summary>The time zones would be most of each dump.</summary>
+    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { LoadTimeZones = false };
+}
+
 /// <summary>On an existing server, the kit changes only what it can prove it created.</summary>
 [Slow]
 public sealed class MariaDbOwnershipTests(MariaDbServer host) : IClassFixture<ForeignMariaDb>

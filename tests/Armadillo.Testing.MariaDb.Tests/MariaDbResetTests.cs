@@ -8,7 +8,7 @@ public sealed class MariaDbResetTests
     [Fact]
     public async Task What_a_job_makes_of_the_rows_of_a_test_is_removed_too()
     {
-        await using var tests = new TestSeries<Jobs>(() => new Jobs());
+        await using var tests = await Series.StartAsync(() => new Jobs());
         var address = tests.Fixture.GetServer<MariaDbServer>().ConnectionString;
         await using var application = new MySqlConnection($"{address};Pooling=false");
         await application.OpenAsync();

@@ -13,7 +13,7 @@ public sealed class MariaDbSpecTests
     [Fact]
     public async Task A_user_with_any_name_gets_the_main_database_and_its_copies_but_no_other()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
+        await using var tests = await Series.StartAsync(() => new Shop());
         var main = tests.Fixture.ConnectionString;
         await using var kept = await tests.Fixture.CreateDatabaseAsync();
 

@@ -11,27 +11,11 @@ public sealed class MariaDbWholeServerTests
 
     [Fact]
     [Needs("mysql")]
+    [MatrixOnly(nameof(MariaDB_knows_named_time_zones_also_after_a_test_has_deleted_them))]
     public Task MySQL_knows_named_time_zones_also_after_a_test_has_deleted_them() => CheckTimeZonesAsync(Prerequisites.MySqlServer);
 
     [Fact]
-    public async Task The_first_test_database_names_a_database_that_it_does_not_copy()
-    {
-        await using var tests = new TestSeries<Shop>(() => new("CREATE DATABASE billing; CREATE TABLE billing.journal (id int)"));
-
-        await tests.RunAsync(async () =>
-        {
-            var notes = () => tests.Fixture.Topology.Events.Events.OfType<Note>().Select(note => note.Text);
-            Assert.DoesNotContain(notes(), NamesBilling);
-            await using var first = await tests.Fixture.CreateDatabaseAsync();
-            await using var second = await tests.Fixture.CreateDatabaseAsync();
-            Assert.Contains("Ask for the fixture", Assert.Single(notes(), NamesBilling), StringComparison.Ordinal);
-        });
-
-        static bool NamesBilling(string text) => text.Contains("also filled billing.", StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Rows_that_the_baseline_keeps_in_a_file_are_restored_without_a_restart()
+    public async Task Rows_that_the_baseline_keeps_in_a_file_are_restored_without_a_restart_and_a_copy_names_their_database()
     {
         const string State = "SELECT concat(count(*), ' ', count(b), ' ', sum(crc32(a))) FROM t";
         await using var tests = new TestSeries<Shop>(() => new("""
@@ -48,6 +32,18 @@ public sealed class MariaDbWholeServerTests
         }
 
         Assert.Equal(seen[0], seen[1]);
+        await tests.RunAsync(async () =>
+        {
+            var notes = () => tests.Fixture.Topology.Events.Events.OfType<Note>().Select(note => note.Text);
+            Assert.DoesNotContain(notes(), NamesLarge);
+
+            await using var first = await tests.Fixture.CreateDatabaseAsync();
+            await using var second = await tests.Fixture.CreateDatabaseAsync();
+
+            Assert.Contains("Ask for the fixture", Assert.Single(notes(), NamesLarge), StringComparison.Ordinal);
+        });
+
+        static bool NamesLarge(string text) => text.Contains("also filled large.", StringComparison.Ordinal);
     }
 
     private static async Task CheckTimeZonesAsync(string? executable)
@@ -67,6 +63,6 @@ public sealed class MariaDbWholeServerTests
 
     private sealed class Zoned(string? executable) : MariaDbFixture
     {
-        protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Executable = executable, LoadTimeZones = true };
+        protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Executable = executable };
     }
 }

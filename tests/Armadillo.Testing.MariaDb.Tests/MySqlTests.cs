@@ -1,6 +1,8 @@
+using System.Data.Common;
 using Armadillo.Testing.Conformance;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
+using OraclesConnection = MySql.Data.MySqlClient.MySqlConnection;
 using Xunit.Abstractions;
 
 namespace Armadillo.Testing.MariaDb.Tests;
@@ -34,11 +36,20 @@ public class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schema), Sql
         services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromSeconds(1));
 }
 
+[ObserveConnections]
+public sealed class SharedMySql : FurnishedMySql;
+
+/// <summary>The time zones would be most of each dump.</summary>
+public class DumpedMySql : FurnishedMySql
+{
+    protected override MariaDbSpec Configure(MariaDbSpec spec) => base.Configure(spec) with { LoadTimeZones = false };
+}
+
 [Needs("mysql")]
 [Slow]
-public sealed class MySqlTests(FurnishedMySql fixture, ITestOutputHelper output) : IClassFixture<FurnishedMySql>
+public sealed class MySqlTests(SharedMySql fixture, ITestOutputHelper output) : IClassFixture<SharedMySql>
 {
-    private FurnishedMySql MySql => fixture;
+    private SharedMySql MySql => fixture;
 
     [Fact]
     public async Task A_test_database_is_a_copy_for_both_drivers()
@@ -52,6 +63,30 @@ public sealed class MySqlTests(FurnishedMySql fixture, ITestOutputHelper output)
         const string Orders = "SELECT concat(count(*), (SELECT count(*) FROM app.orders), (SELECT count(*) FROM names)) FROM orders";
         Assert.Equal("022", await MariaDbQuery.RunWithBothDriversAsync(copy.ConnectionString, Orders));
         Assert.Equal(await MariaDbQuery.RunAsync(MySql.ConnectionString, Row), await MariaDbQuery.RunAsync(copy.ConnectionString, Row));
+    }
+
+    [Fact]
+    public async Task It_knows_named_time_zones() => Assert.Equal(
+        "14", await MariaDbQuery.RunAsync(MySql.ConnectionString, "SELECT hour(CONVERT_TZ('2024-07-01 12:00', 'UTC', 'Europe/Berlin'))"));
+
+    [Fact]
+    public async Task A_point_hits_the_statements_of_both_drivers_as_text_and_prepared()
+    {
+        var point = await MySql.Server.Instance.FailurePoints.SetAsync(Requests.Writing("unused"), MariaDbErrors.Deadlock);
+        var address = MySql.ConnectionString;
+        foreach (var connection in (DbConnection[])[new MySqlConnection(address), new OraclesConnection(address)])
+        {
+            await using var closesConnection = connection;
+            await connection.OpenAsync();
+            await using var command = connection.CreateCommand();
+            command.CommandText = "INSERT INTO unused VALUES ()";
+
+            await Assert.ThrowsAnyAsync<DbException>(command.ExecuteNonQueryAsync);
+            await command.PrepareAsync();
+            await Assert.ThrowsAnyAsync<DbException>(command.ExecuteNonQueryAsync);
+        }
+
+        Assert.Equal((4, "0"), (await point.CountHitsAsync(), await MariaDbQuery.RunAsync(address, "SELECT count(*) FROM unused")));
     }
 
     [Fact]
@@ -131,7 +166,7 @@ public sealed class MySqlTests(FurnishedMySql fixture, ITestOutputHelper output)
             Log = output.WriteLine,
         };
 
-        Assert.Equal(0, (await conformance.RunAsync<FurnishedMySql>()).FreshTopologies);
+        Assert.Equal(0, (await conformance.RunAsync<DumpedMySql>()).FreshTopologies);
     }
 
     private static StateChange<MariaDbServer> Change(string name, string sql) =>

@@ -34,7 +34,7 @@ public sealed class OldestMySqlTests(ITestOutputHelper output)
         Assert.Equal("2", await MariaDbQuery.RunAsync(copy.ConnectionString, "SELECT count(*) FROM names"));
     }
 
-    private sealed class OldestMySql : FurnishedMySql
+    private sealed class OldestMySql : DumpedMySql
     {
         protected override MariaDbSpec Configure(MariaDbSpec spec) =>
             base.Configure(spec) with { Executable = Prerequisites.OldestMySqlServer };

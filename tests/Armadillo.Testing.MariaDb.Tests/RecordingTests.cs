@@ -48,12 +48,12 @@ public sealed class RecordingTests(TestMariaDb database) : IClassFixture<Observe
         Assert.Equal(
             """
             mariadb: SELECT balance FROM accounts WHERE id = ? [1 row]
-            mariadb (transaction 1): BEGIN
-            mariadb (transaction 1): UPDATE accounts SET balance = ? [2 rows]
-            mariadb (transaction 1): SELECT * FROM orders [0 rows]
-            mariadb (transaction 1): COMMIT
-            mariadb: INSERT INTO orders VALUES (?) [3 rows]
-            mariadb: DELETE FROM orders WHERE id IN (?) [2 rows]
+            mariadb (transaction 1, batch 1): BEGIN
+            mariadb (transaction 1, batch 1): UPDATE accounts SET balance = ? [2 rows]
+            mariadb (transaction 1, batch 1): SELECT * FROM orders [0 rows]
+            mariadb (transaction 1, batch 1): COMMIT
+            mariadb (batch 2): INSERT INTO orders VALUES (?) [3 rows]
+            mariadb (batch 2): DELETE FROM orders WHERE id IN (?) [2 rows]
             mariadb: INSERT INTO accounts VALUES (?, ?) [error 1062]
             """,
             string.Join('\n', sent));

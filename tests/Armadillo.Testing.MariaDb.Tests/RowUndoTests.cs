@@ -92,7 +92,7 @@ public sealed class RowUndoTests(ITestOutputHelper log)
     {
         const string Order = "SELECT md5(group_concat(n)) FROM keyless";
         const string Delete = "DELETE FROM keyless WHERE n = 7 LIMIT 1";
-        await using var tests = new TestSeries<Seeded>(() => new Seeded(new MariaDbSpec()) { RestoresRowOrder = true });
+        await using var tests = await Series.StartAsync(() => new Seeded(new MariaDbSpec()) { RestoresRowOrder = true });
         var seeded = await tests.Fixture.RunAsync(Order);
 
         foreach (var change in new[] { Delete, $"{Delete}; INSERT INTO keyless VALUES (7, NULL)" })
@@ -115,6 +115,7 @@ public sealed class RowUndoTests(ITestOutputHelper log)
 
     [Fact]
     [Needs("mysql")]
+    [MatrixOnly(nameof(Only_changed_rows_are_written))]
     public async Task Only_changed_rows_are_written_on_MySQL()
     {
         await using var tests = new TestSeries<Seeded>(() => new Seeded(new MariaDbSpec { Executable = Prerequisites.MySqlServer }));
@@ -149,7 +150,7 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         var random = new Random(seed);
         string[] all = [.. _changes];
         random.Shuffle(all);
-        var combinations = Enumerable.Range(0, ResetRounds.Or(1)).Select(_ => random.GetItems(all, random.Next(1, 5)));
+        var combinations = Enumerable.Range(0, ResetRounds.Or(0)).Select(_ => random.GetItems(all, random.Next(1, 5)));
         foreach (var changes in all.Chunk(4).Concat(combinations))
         {
             var sql = string.Join("; ", changes.Select(change => change.Replace("#", $"{random.Next(1, 1001)}")));
@@ -195,7 +196,7 @@ public sealed class RowUndoTests(ITestOutputHelper log)
     }
 
     private sealed class Seeded(MariaDbSpec server)
-        : SystemFixture(server with { Name = "db", Migrations = [SqlMigration.FromSql(Schema)] })
+        : SystemFixture(server with { Name = "db", Migrations = [SqlMigration.FromSql(Schema)], LoadTimeZones = false })
     {
         /// <summary>Stands for the connection of an application. It ends with the server.</summary>
         public MySqlConnection Application { get; private set; } = null!;

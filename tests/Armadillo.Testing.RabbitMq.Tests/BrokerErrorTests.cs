@@ -10,76 +10,21 @@ namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>Provokes each error for real, and then injects it.</summary>
 [Slow]
-public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host) : IClassFixture<ObservedRabbitMq>
+[Collection(nameof(Queues))]
+public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host)
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     private FailurePointSet Points => host.FailurePoints;
 
     [Fact]
-    public async Task A_consumer_timeout_interrupts_the_handler_like_the_real_one()
+    public async Task A_late_acknowledgement_closes_the_channel_and_a_consumer_timeout_interrupts_the_handler_like_the_real_timeout()
     {
         await using var impatient = new ImpatientRabbitMq();
         await impatient.StartAsync();
-        var real = await ObserveAsync(impatient.ConnectionString, () => Task.CompletedTask);
-        real = real.Replace(" 1 ms", " 1800000 ms", StringComparison.Ordinal);
 
-        await SetAsync();
-        Assert.Equal(real, await ObserveAsync(host.ConnectionString, () => Task.CompletedTask));
-        Assert.Equal(real, await ObserveAsync(host.ConnectionString, duringWorkAsync: SetAsync));
-        Assert.Matches("^AlreadyClosedException .* a again$", real);
-
-        Task SetAsync() => Points.SetAsync(Requests.Acknowledging("orders"), RabbitMqErrors.ConsumerTimeout.Once());
-
-        static async Task<string> ObserveAsync(string address, Func<Task> duringWorkAsync)
-        {
-            await using var connection = await ConnectAsync(address);
-            var channel = await FillAsync(connection, "a");
-            var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            var outcome = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
-            var consumer = new AsyncEventingBasicConsumer(channel);
-            consumer.ReceivedAsync += async (_, message) =>
-            {
-                started.TrySetResult();
-                await Record.ExceptionAsync(() => Task.Delay(Timeout.Infinite, message.CancellationToken));
-                outcome.TrySetResult(await Record.ExceptionAsync(async () => await channel.BasicAckAsync(message.DeliveryTag, false)));
-            };
-            await channel.BasicConsumeAsync("orders", autoAck: false, consumer);
-            await started.Task.WaitAsync(_timeout);
-            await duringWorkAsync();
-
-            var error = await outcome.Task.WaitAsync(_timeout);
-            return $"{error?.GetType().Name} {error?.Message} {await TakeAsync(connection, 1)}";
-        }
-    }
-
-    [Fact]
-    public async Task A_late_acknowledgement_closes_the_channel_like_the_real_timeout()
-    {
-        await using var impatient = new ImpatientRabbitMq();
-        await impatient.StartAsync();
-        var real = await ObserveAsync(impatient.ConnectionString, acknowledges: false);
-
-        await Points.SetAsync(Requests.Acknowledging("orders"), RabbitMqErrors.AcknowledgementTimeout.Once());
-
-        Assert.Equal(real.Replace(" 1 ms", " 1800000 ms", StringComparison.Ordinal), await ObserveAsync(host.ConnectionString, true));
-        Assert.EndsWith("a again", real, StringComparison.Ordinal);
-
-        static async Task<string> ObserveAsync(string address, bool acknowledges)
-        {
-            await using var connection = await ConnectAsync(address);
-            var channel = await FillAsync(connection, "a");
-            var closed = new TaskCompletionSource<ShutdownEventArgs>(TaskCreationOptions.RunContinuationsAsynchronously);
-            channel.ChannelShutdownAsync += (_, reason) => Task.FromResult(closed.TrySetResult(reason));
-            var consumer = await Consumer.StartAsync(channel, autoAck: false);
-            if (acknowledges)
-            {
-                await consumer.ReadAsync(1);
-                await channel.BasicAckAsync(1, multiple: false);
-            }
-
-            return $"{await closed.Task.WaitAsync(_timeout)} {await TakeAsync(connection, 1)}";
-        }
+        await CompareLateAcknowledgementAsync(impatient.ConnectionString);
+        await CompareConsumerTimeoutAsync(impatient.ConnectionString);
     }
 
     [Fact]
@@ -250,6 +195,66 @@ public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host
     {
         var consumer = await Consumer.StartAsync(await connection.CreateChannelAsync(), autoAck: true);
         return await consumer.ReadAsync(count);
+    }
+
+    private async Task CompareConsumerTimeoutAsync(string impatientAddress)
+    {
+        var real = await ObserveAsync(impatientAddress, () => Task.CompletedTask);
+        real = real.Replace(" 1 ms", " 1800000 ms", StringComparison.Ordinal);
+
+        await SetAsync();
+        Assert.Equal(real, await ObserveAsync(host.ConnectionString, () => Task.CompletedTask));
+        Assert.Equal(real, await ObserveAsync(host.ConnectionString, duringWorkAsync: SetAsync));
+        Assert.Matches("^AlreadyClosedException .* a again$", real);
+
+        Task SetAsync() => Points.SetAsync(Requests.Acknowledging("orders"), RabbitMqErrors.ConsumerTimeout.Once());
+
+        static async Task<string> ObserveAsync(string address, Func<Task> duringWorkAsync)
+        {
+            await using var connection = await ConnectAsync(address);
+            var channel = await FillAsync(connection, "a");
+            var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var outcome = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
+            var consumer = new AsyncEventingBasicConsumer(channel);
+            consumer.ReceivedAsync += async (_, message) =>
+            {
+                started.TrySetResult();
+                await Record.ExceptionAsync(() => Task.Delay(Timeout.Infinite, message.CancellationToken));
+                outcome.TrySetResult(await Record.ExceptionAsync(async () => await channel.BasicAckAsync(message.DeliveryTag, false)));
+            };
+            await channel.BasicConsumeAsync("orders", autoAck: false, consumer);
+            await started.Task.WaitAsync(_timeout);
+            await duringWorkAsync();
+
+            var error = await outcome.Task.WaitAsync(_timeout);
+            return $"{error?.GetType().Name} {error?.Message} {await TakeAsync(connection, 1)}";
+        }
+    }
+
+    private async Task CompareLateAcknowledgementAsync(string impatientAddress)
+    {
+        var real = await ObserveAsync(impatientAddress, acknowledges: false);
+
+        await Points.SetAsync(Requests.Acknowledging("orders"), RabbitMqErrors.AcknowledgementTimeout.Once());
+
+        Assert.Equal(real.Replace(" 1 ms", " 1800000 ms", StringComparison.Ordinal), await ObserveAsync(host.ConnectionString, true));
+        Assert.EndsWith("a again", real, StringComparison.Ordinal);
+
+        static async Task<string> ObserveAsync(string address, bool acknowledges)
+        {
+            await using var connection = await ConnectAsync(address);
+            var channel = await FillAsync(connection, "a");
+            var closed = new TaskCompletionSource<ShutdownEventArgs>(TaskCreationOptions.RunContinuationsAsynchronously);
+            channel.ChannelShutdownAsync += (_, reason) => Task.FromResult(closed.TrySetResult(reason));
+            var consumer = await Consumer.StartAsync(channel, autoAck: false);
+            if (acknowledges)
+            {
+                await consumer.ReadAsync(1);
+                await channel.BasicAckAsync(1, multiple: false);
+            }
+
+            return $"{await closed.Task.WaitAsync(_timeout)} {await TakeAsync(connection, 1)}";
+        }
     }
 
     /// <summary>Lists what the broker tells it.</summary>

@@ -27,7 +27,8 @@ public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignS
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, """{ "queues": [{ "name": "orders", "vhost": "/", "durable": true, "auto_delete": false }] }""");
         var spec = Spec with { DefinitionsFile = file, User = "shop", Password = "p#ss: ü", VirtualHost = "shop/eu" };
-        await using var tests = new TestSeries<RabbitMqFixture>(() => new Seeded(spec with { Plugins = ["rabbitmq_management_agent"] }));
+        await using var tests = await Series.StartAsync<RabbitMqFixture>(
+            () => new Seeded(spec with { Plugins = ["rabbitmq_management_agent"] }));
         var server = tests.Fixture.Server;
         File.Delete(file);
         IConnection? forgotten = null;

@@ -14,7 +14,7 @@ public sealed class RabbitMqResetTests
     [Fact]
     public async Task An_application_keeps_its_consumers_and_exclusive_queues_but_a_test_does_not()
     {
-        await using var tests = new TestSeries<Connected>(() => new Connected());
+        await using var tests = await Series.StartAsync(() => new Connected());
         var (fixture, server) = (tests.Fixture, tests.Fixture.GetServer<RabbitMqServer>());
         await using var application = fixture.Application.Connection;
         var channel = fixture.Application.Channel;
@@ -53,7 +53,7 @@ public sealed class RabbitMqResetTests
     [Fact]
     public async Task Each_test_finds_the_messages_of_the_fixture()
     {
-        await using var tests = new TestSeries<Seeded>(() => new Seeded());
+        await using var tests = await Series.StartAsync(() => new Seeded());
         var server = tests.Fixture.GetServer<RabbitMqServer>();
 
         for (var test = 0; test < 2; test++)

@@ -33,7 +33,7 @@ public sealed class RabbitMqSpecTests : IDisposable
     [Slow]
     public async Task Plugins_and_definitions_are_there_from_the_start_and_after_each_reset()
     {
-        await using var tests = new TestSeries<RabbitMqFixture>(() => new Configured(new RabbitMqSpec
+        await using var tests = await Series.StartAsync<RabbitMqFixture>(() => new Configured(new RabbitMqSpec
         {
             Settings = [$"load_definitions = {Path.GetFileName(_file)}"],
             Plugins =

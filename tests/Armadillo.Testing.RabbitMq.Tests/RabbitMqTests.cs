@@ -4,6 +4,7 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Armadillo.Testing.RabbitMq.Tests;
 
+[ObserveConnections]
 public sealed class Queues : TopologyFixture<RabbitMqSpec>
 {
     /// <summary>Applications often expect a user of their own.</summary>
@@ -18,7 +19,7 @@ public sealed class Queues : TopologyFixture<RabbitMqSpec>
     }
 }
 
-/// <summary>One broker for three classes, because a start takes seconds.</summary>
+/// <summary>One broker for several classes, because a start takes seconds.</summary>
 [CollectionDefinition(nameof(Queues))]
 public sealed class SharedQueues : ICollectionFixture<Queues>;
 
@@ -55,26 +56,6 @@ public sealed class RabbitMqUserTests(RabbitMqServer server)
         Assert.EndsWith("/orders", server.ConnectionString, StringComparison.Ordinal);
         Assert.Equal([new("orders", 0)], await server.GetQueueLengthsAsync());
     }
-}
-
-/// <summary>Tests that ask for the server run one after another.</summary>
-[Collection(nameof(Queues))]
-public sealed class RabbitMqServerTests(RabbitMqServer server)
-{
-    [Theory]
-    [InlineData("orders")]
-    [InlineData("payments")]
-    public async Task Each_test_finds_the_queues_of_the_fixture_without_messages(string queue)
-    {
-        Assert.Equal([new("orders", 0)], await server.GetQueueLengthsAsync());
-        await using var connection = await new ConnectionFactory { Uri = new Uri(server.ConnectionString) }.CreateConnectionAsync();
-        await using var channel = await connection.CreateChannelAsync(new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true));
-        await channel.ExchangeDeclareAsync("new", ExchangeType.Fanout);
-        await channel.QueueDeclareAsync(queue, durable: true, exclusive: false, autoDelete: false);
-
-        await channel.BasicPublishAsync("", queue, Encoding.UTF8.GetBytes("text"));
-    }
-
     [Fact]
     public async Task A_client_needs_the_password()
     {

@@ -11,7 +11,7 @@ public sealed class RabbitMqWorkerTests
     [Fact]
     public async Task A_worker_keeps_its_subscriptions_and_none_of_the_messages_of_a_test()
     {
-        await using var tests = new TestSeries<Worker>(() => new Worker());
+        await using var tests = await Series.StartAsync(() => new Worker());
         var (fixture, server) = (tests.Fixture, tests.Fixture.GetServer<RabbitMqServer>());
         await using var application = fixture.Connection;
         await tests.RunAsync(static () => { });

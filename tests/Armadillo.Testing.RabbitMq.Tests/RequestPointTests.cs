@@ -4,11 +4,9 @@ using RabbitMQ.Client;
 
 namespace Armadillo.Testing.RabbitMq.Tests;
 
-[ObserveConnections]
-public sealed class ObservedRabbitMq : RabbitMqFixture;
-
 [Slow]
-public sealed class RequestPointTests(TestVirtualHost host) : IClassFixture<ObservedRabbitMq>
+[Collection(nameof(Queues))]
+public sealed class RequestPointTests(TestVirtualHost host)
 {
     [Theory]
     [InlineData(false, 0)]

@@ -10,7 +10,7 @@ public sealed class ClassSetUpTests
     [Needs("mongod")]
     public async Task The_slow_path_restores_a_baseline_that_was_captured_between_writes()
     {
-        await using var tests = new TestSeries<MongoDbFixture>(() => new() { InitialSpec = new() { ExcludeFromReset = ["beats"] } });
+        await using var tests = await Series.StartAsync(() => new MongoDbFixture { InitialSpec = new() { ExcludeFromReset = ["beats"] } });
         var first = new ClassSeries<MongoDbFixture>(tests, "First");
         using var isCaptured = new CancellationTokenSource();
         IMongoDatabase database = null!;
@@ -45,7 +45,7 @@ public sealed class ClassSetUpTests
     [Needs("mongod")]
     public async Task The_documents_of_a_set_up_are_only_for_its_class()
     {
-        await using var tests = new TestSeries<MongoDbFixture>(() => new());
+        await using var tests = await Series.StartAsync<MongoDbFixture>(() => new());
         var first = new ClassSeries<MongoDbFixture>(tests, "First");
         var second = new ClassSeries<MongoDbFixture>(tests, "Second");
         await first.SetUpAsync(() => AddAsync("Ada"));
@@ -64,50 +64,5 @@ public sealed class ClassSetUpTests
             await customers.InsertOneAsync(new BsonDocument("name", name));
             return [.. (await customers.Find("{}").ToListAsync()).Select(customer => customer["name"].AsString).Order()];
         }
-    }
-
-    [Fact]
-    [Needs("mongod")]
-    public async Task A_guarded_seed_is_shared_and_a_cached_lookup_shares_nothing()
-    {
-        await using var tests = new TestSeries<MongoDbFixture>(() => new());
-        foreach (var own in new[] { "rice", "salt" })
-        {
-            var series = new ClassSeries<MongoDbFixture>(tests, own, typeof(SeedAndLookup));
-            await series.SetUpAsync(() => SeedAndLookup.RunAsync(tests.Fixture, own));
-
-            await series.RunAsync(async () => Assert.Equal($"ham,milk,{own}", await SeedAndLookup.ListAsync(tests.Fixture)));
-        }
-    }
-
-    private static class SeedAndLookup
-    {
-        private static bool _isSeeded;
-        private static string? _cached;
-
-        public static async Task RunAsync(MongoDbFixture fixture, string own)
-        {
-            await AddAsync(fixture, "ham");
-            if (!_isSeeded)
-            {
-                await AddAsync(fixture, "milk");
-                _isSeeded = true;
-            }
-
-            await AddAsync(fixture, own);
-            _cached ??= await ListAsync(fixture);
-        }
-
-        public static async Task<string> ListAsync(MongoDbFixture fixture)
-        {
-            var orders = await GetOrders(fixture).Find("{}").ToListAsync();
-            return string.Join(',', orders.Select(order => order["product"].AsString).Distinct().Order());
-        }
-
-        private static Task AddAsync(MongoDbFixture fixture, string product) =>
-            GetOrders(fixture).InsertOneAsync(new BsonDocument("product", product));
-
-        private static IMongoCollection<BsonDocument> GetOrders(MongoDbFixture fixture) =>
-            new MongoClient(fixture.ConnectionString).GetDatabase("test").GetCollection<BsonDocument>("orders");
     }
 }

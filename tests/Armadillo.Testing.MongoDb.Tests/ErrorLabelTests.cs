@@ -6,16 +6,11 @@ using MongoDB.Driver.Core.Events;
 
 namespace Armadillo.Testing.MongoDb.Tests;
 
-[ObserveConnections]
-public sealed class LabellingMongoDb : MongoDbFixture
-{
-    protected override MongoDbSpec Configure(MongoDbSpec spec) => spec with { AddErrorLabels = true };
-}
-
 /// <summary>Compares injected errors with those of the server's own failure points.</summary>
 [Needs("mongod")]
 [Slow]
-public sealed class ErrorLabelTests(MongoDbServer server) : IClassFixture<LabellingMongoDb>
+[Collection(nameof(ObservedMongoDb))]
+public sealed class ErrorLabelTests(MongoDbServer server)
 {
     [Theory]
     [InlineData(10107, "insert", false, "RetryableWriteError")]

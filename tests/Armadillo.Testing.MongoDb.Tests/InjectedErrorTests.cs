@@ -8,7 +8,8 @@ namespace Armadillo.Testing.MongoDb.Tests;
 /// <summary>Provokes each error and then injects it. The exception, the connection, the transaction and the data are the same.</summary>
 [Needs("mongod")]
 [Slow]
-public sealed class InjectedErrorTests(TestMongoDb database) : IClassFixture<ObservedMongoDb>, IAsyncLifetime, IDisposable
+[Collection(nameof(ObservedMongoDb))]
+public sealed class InjectedErrorTests(TestMongoDb database) : IAsyncLifetime, IDisposable
 {
     private const string Rival = "{ _id: 7, code: 'taken', isRival: true }";
     private const string TakeCode = "{ $set: { code: 'taken' } }";

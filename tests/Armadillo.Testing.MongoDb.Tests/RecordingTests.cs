@@ -7,7 +7,8 @@ namespace Armadillo.Testing.MongoDb.Tests;
 
 [Needs("mongod")]
 [Slow]
-public sealed class RecordingTests(TestMongoDb database) : IClassFixture<ObservedMongoDb>, IDisposable
+[Collection(nameof(ObservedMongoDb))]
+public sealed class RecordingTests(TestMongoDb database) : IDisposable
 {
     private readonly MongoClient _client = new(database.ConnectionString);
 
@@ -33,24 +34,26 @@ public sealed class RecordingTests(TestMongoDb database) : IClassFixture<Observe
 
         await Shop.RunCommandAsync<BsonDocument>("{ profile: 0 }");
         var profile = await Shop.GetCollection<BsonDocument>("system.profile").Find($"{{ ns: '{database.Name}.orders' }}").ToListAsync();
-        Assert.Equal(
-            profile.Select(Describe),
-            sent.Where(entry => !entry.WasSkipped).Select(entry => $"{entry.Text.Split(' ')[0]} {entry.RowCount}"));
+        Assert.Equal(profile.Select(Describe), sent.Where(entry => !entry.WasSkipped).Select(DescribeSent));
         Assert.Equal(
             """
             mongodb: insert orders { _id: ? } [5 rows]
             mongodb: find orders { _id: { $gt: ? } } [2 rows]
             mongodb: getMore [2 rows]
             mongodb: getMore [1 row]
-            mongodb: update orders { _id: ? } { $set: { a: ? } }
-            mongodb: update orders { _id: ? } { $set: { _id: ? } } [error 66]
-            mongodb: update orders { _id: ? } { $set: { b: ? } } [skipped]
+            mongodb (batch 1): update orders { _id: ? } { $set: { a: ? } }
+            mongodb (batch 1): update orders { _id: ? } { $set: { _id: ? } } [error 66]
+            mongodb (batch 1): update orders { _id: ? } { $set: { b: ? } } [skipped]
             mongodb: delete orders { _id: { $in: [?] } } [2 rows]
             """,
             string.Join('\n', sent));
         sent.AssertNoRepeats();
 
         static UpdateOneModel<BsonDocument> Set(string field) => new("{ _id: 1 }", $"{{ $set: {{ {field}: 9 }} }}");
+
+        // The response to a batch of updates has no count for each of them.
+        static string DescribeSent(SentRequest entry) =>
+            entry.Text.Split(' ')[0] is var verb and not "update" ? $"{verb} {entry.RowCount}" : "update ";
 
         static string Describe(BsonDocument entry) => entry["op"].AsString switch
         {
@@ -77,6 +80,24 @@ public sealed class RecordingTests(TestMongoDb database) : IClassFixture<Observe
     }
 
     [Fact]
+    public async Task Writes_that_no_response_counts_do_not_pass_as_zero_rows()
+    {
+        var settings = MongoClientSettings.FromConnectionString(database.ConnectionString);
+        settings.MaxConnectionPoolSize = 1;
+        using var client = new MongoClient(settings);
+        var orders = client.GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await orders.WithWriteConcern(WriteConcern.Unacknowledged).InsertOneAsync([]);
+            await orders.Aggregate().AppendStage<BsonDocument>("{ $out: 'copies' }").ToCollectionAsync();
+        });
+
+        sent.AssertExactly(2);
+        Assert.All(sent, entry => Assert.Throws<InvalidOperationException>(() => entry.RowCount));
+    }
+
+    [Fact]
     public async Task Another_order_is_no_repeat()
     {
         string[] orders = ["{ placed: -1 }", "{ placed: 1 }", "{ total: 1 }"];
@@ -91,8 +112,7 @@ public sealed class RecordingTests(TestMongoDb database) : IClassFixture<Observe
         });
 
         sent.AssertNoRepeats();
-        Assert.Equal("find orders {}", sent[0].Text);
-        Assert.Equal("find orders {} sort { placed: -1 } limit ?", sent[0].Statement.DetailedShape);
+        Assert.Equal("find orders {} sort { placed: -1 } limit ?", sent[0].Text);
     }
 
     [Fact]

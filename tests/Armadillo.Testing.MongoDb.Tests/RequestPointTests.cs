@@ -8,9 +8,14 @@ namespace Armadillo.Testing.MongoDb.Tests;
 [ObserveConnections]
 public sealed class ObservedMongoDb : MongoDbFixture;
 
+/// <summary>One server for several classes, because a start takes more time than their tests.</summary>
+[CollectionDefinition(nameof(ObservedMongoDb))]
+public sealed class SharedMongoDb : ICollectionFixture<ObservedMongoDb>;
+
 [Needs("mongod")]
 [Slow]
-public sealed class RequestPointTests(TestMongoDb database) : IClassFixture<ObservedMongoDb>, IDisposable
+[Collection(nameof(ObservedMongoDb))]
+public sealed class RequestPointTests(TestMongoDb database) : IDisposable
 {
     private readonly MongoClient _client = new(database.ConnectionString);
 

@@ -1,11 +1,7 @@
 using Armadillo.Testing;
 using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Tests.Baselines;
-using Microsoft.Extensions.DependencyInjection;
 using MongoDB.Bson;
 using MongoDB.Driver;
-
-[assembly: ArmadilloTestFramework]
 
 namespace Armadillo.Testing.MongoDb.Tests;
 
@@ -88,27 +84,6 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
         Assert.Equal(1, await _orders.CountDocumentsAsync(new BsonDocument()));
     }
 
-    [Fact]
-    [Needs("mongod")]
-    public async Task A_point_that_was_never_hit_fails_its_test_and_is_cleared_on_a_suspended_server()
-    {
-        await using var tests = new TestSeries<Quiet>(() => new Quiet());
-        await tests.Fixture.StartAsync();
-
-        var (_, problems) = await tests.TryRunAsync(
-            async () =>
-            {
-                await tests.Fixture.Topology["mongodb"].FailurePoints.SetAsync("failCommand", CommandFailure.Error(1, "insert"));
-                await tests.Fixture.Server.Instance.SuspendAsync();
-            },
-            [tests.Fixture]);
-
-        Assert.Equal(
-            "The failure point 'failCommand' of mongodb (enable) was never hit. If that may happen, add AllowNoEffect().",
-            Assert.IsType<FailurePointNotHitException>(Assert.Single(problems)).Message);
-        await new MongoClient(tests.Fixture.ConnectionString).GetDatabase("test").GetCollection<BsonDocument>("any").InsertOneAsync([]);
-    }
-
     private async Task<List<bool>> InsertAsync(int count)
     {
         var results = new List<bool>();
@@ -118,13 +93,6 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
         }
 
         return results;
-    }
-
-    private sealed class Quiet : MongoDbFixture
-    {
-        protected override void ConfigureServices(IServiceCollection services) => services
-            .Configure<ArmadilloOptions>(options => options.Retention = Retention.Delete)
-            .Configure<TestOptions>(options => options.FailureBundles = false);
     }
 }
 

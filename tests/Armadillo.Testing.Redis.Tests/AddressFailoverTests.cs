@@ -95,6 +95,7 @@ public sealed class AddressFailoverTests
     public async Task A_failover_needs_links_and_the_reset(bool sharesData, string expected)
     {
         await using var cache = new RedisFixture { TestsShareData = sharesData };
+        await cache.StartAsync();
 
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => cache.Server.FailOverBehindAddressAsync());
 

@@ -1,2 +1,1 @@
-[assembly: Armadillo.Testing.ArmadilloTestFramework]
 [assembly: Needs("redis-server")]

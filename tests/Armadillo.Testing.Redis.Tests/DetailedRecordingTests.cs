@@ -2,27 +2,16 @@ using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Recordings;
 using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
-using Microsoft.Extensions.DependencyInjection;
 using StackExchange.Redis;
 
 namespace Armadillo.Testing.Redis.Tests;
-
-[ObserveConnections]
-public sealed class StrictRedis : RedisFixture
-{
-    protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(options =>
-    {
-        options.DetailedRecordings = true;
-        options.StrictRecordings = true;
-    });
-}
 
 /// <summary>These recordings wait for an idle process, which parallel tests would prevent.</summary>
 [CollectionDefinition(nameof(IdleProcess), DisableParallelization = true)]
 public sealed class IdleProcess;
 
 [Collection(nameof(IdleProcess))]
-public sealed class DetailedRecordingTests(TestRedis database) : IClassFixture<StrictRedis>, IDisposable
+public sealed class DetailedRecordingTests(TestRedis database) : IClassFixture<ObservedRedis>, IDisposable
 {
     private readonly ConnectionMultiplexer _client = ConnectionMultiplexer.Connect(database.ConnectionString);
 

@@ -37,7 +37,7 @@ public sealed class ExistingRedisTests : IAsyncLifetime
     [Fact]
     public async Task The_reset_restores_the_claimed_database_and_faults_skip_the_test()
     {
-        await using var tests = new TestSeries<RedisFixture>(() => new Seeded(Spec));
+        await using var tests = await Series.StartAsync<RedisFixture>(() => new Seeded(Spec));
         var server = tests.Fixture.Server;
 
         Assert.Equal("", await tests.RunAsync(async () =>

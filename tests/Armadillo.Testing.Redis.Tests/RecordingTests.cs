@@ -6,6 +6,7 @@ using StackExchange.Redis;
 
 namespace Armadillo.Testing.Redis.Tests;
 
+[Collection(nameof(IdleProcess))]
 public sealed class RecordingTests(RedisServer server, TestRedis database) : IClassFixture<ObservedRedis>
 {
     [Fact]

@@ -95,7 +95,7 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
     [Fact]
     public async Task An_application_that_joins_the_database_keeps_its_keys_and_the_next_test_gets_another_one()
     {
-        await using var tests = new TestSeries<RedisFixture>(() => new RedisFixture { InitialSpec = Spec });
+        await using var tests = await Series.StartAsync(() => new RedisFixture { InitialSpec = Spec });
         await using var client = await ConnectionMultiplexer.ConnectAsync(tests.Fixture.ConnectionString);
         Assert.Equal("", await tests.RunAsync(() => client.GetDatabase().StringSetAsync("order", "1")));
         Assert.Equal("0", await tests.Fixture.Server.ExecuteAsync("DBSIZE"));

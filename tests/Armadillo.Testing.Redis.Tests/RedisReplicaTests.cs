@@ -43,8 +43,16 @@ public sealed class RedisReplicaTests
         {
             await cluster.Topology.Faults.PartitionAsync([primary.Instance], [replica.Instance]);
             await primary.ExecuteAsync("SET", "key", "changed");
-            var timeout = await Assert.ThrowsAsync<WaitTimeoutException>(() => replica.WaitForCatchUpAsync(_shortTimeout));
-            Assert.Matches("replica is ([0-9]+ bytes behind|behind: it is not connected)", timeout.Message);
+
+            // On a busy machine, a short wait can end before its first query.
+            var message = "";
+            for (var attempt = 1; attempt <= 8 && !message.Contains("behind", StringComparison.Ordinal); attempt++)
+            {
+                var timeout = attempt * _shortTimeout;
+                message = (await Assert.ThrowsAsync<WaitTimeoutException>(() => replica.WaitForCatchUpAsync(timeout))).Message;
+            }
+
+            Assert.Matches("replica is ([0-9]+ bytes behind|behind: it is not connected)", message);
             Assert.Equal("baseline", await replica.ExecuteAsync("GET", "key"));
         }), StringComparison.Ordinal);
 

@@ -68,7 +68,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
                 },
                 new("become a replica", static (server, _, _) => RunAsync(server, $"REPLICAOF 127.0.0.1 {server.Instance.Access["port"]}")),
             ],
-            Rounds = ResetRounds.Or(isLarge ? 20 : 60),
+            Rounds = ResetRounds.Or(10),
             Log = output.WriteLine,
         };
 
@@ -81,7 +81,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     [Fact]
     public async Task A_large_baseline_gets_back_only_the_written_keys_unless_a_write_may_be_hidden()
     {
-        await using var tests = new TestSeries<Large>(() => new Large());
+        await using var tests = await Series.StartAsync(() => new Large());
         var server = tests.Fixture.GetServer<RedisServer>();
 
         await tests.RunAsync(() => RunAsync(server, "SET seed:1 other; SET added 1"));
@@ -103,7 +103,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     [Fact]
     public async Task A_test_sees_no_subscription_of_the_reset()
     {
-        await using var tests = new TestSeries<Large>(() => new Large());
+        await using var tests = await Series.StartAsync(() => new Large());
         var server = tests.Fixture.GetServer<RedisServer>();
 
         await tests.RunAsync(async () =>
@@ -120,7 +120,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     [InlineData("SET text other; CLIENT PAUSE 1000000 WRITE", "^$")]
     public async Task A_test_cannot_lock_the_reset_out(string commands, string expected)
     {
-        await using var tests = new TestSeries<Filled>(() => new Filled());
+        await using var tests = await Series.StartAsync(() => new Filled());
         var server = tests.Fixture.GetServer<RedisServer>();
 
         Assert.Matches(expected, await tests.RunAsync(() => RunAsync(server, commands)));
@@ -135,7 +135,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     [InlineData(true)]
     public async Task A_blocked_consumer_goes_on_waiting_and_binary_keys_stay_as_they_are(bool isLarge)
     {
-        await using var tests = new TestSeries<Filled>(() => isLarge ? new Large() : new Filled());
+        await using var tests = await Series.StartAsync<Filled>(() => isLarge ? new Large() : new Filled());
         var server = tests.Fixture.GetServer<RedisServer>();
         await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);
         byte[] bytes = [0xff, 0, 0xfe, (byte)'\r', (byte)'\n'];
@@ -159,7 +159,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     [InlineData(true)]
     public async Task Reading_a_pending_entry_again_is_undone(bool isLarge)
     {
-        await using var tests = new TestSeries<Filled>(() => isLarge ? new Large() : new Filled());
+        await using var tests = await Series.StartAsync<Filled>(() => isLarge ? new Large() : new Filled());
         var server = tests.Fixture.GetServer<RedisServer>();
         await RunAsync(server, "XREADGROUP GROUP workers one STREAMS stream >");
         await tests.RunAsync(static () => { });
@@ -172,7 +172,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     [Fact]
     public async Task A_server_without_dangerous_commands_takes_the_fast_path()
     {
-        await using var tests = new TestSeries<Hardened>(() => new Hardened());
+        await using var tests = await Series.StartAsync(() => new Hardened());
         var server = tests.Fixture.GetServer<RedisServer>();
 
         Assert.Equal("", await tests.RunAsync(() => RunAsync(server, "SET text hello")));

@@ -21,7 +21,7 @@ public sealed class RedisSpecTests
     [Fact]
     public async Task The_password_and_the_settings_apply_and_are_part_of_the_baseline()
     {
-        await using var tests = new TestSeries<RedisFixture>(() => new Configured());
+        await using var tests = await Series.StartAsync<RedisFixture>(() => new Configured());
         var server = tests.Fixture.Server;
 
         await tests.RunAsync(() => server.ExecuteAsync("CONFIG", "SET", "maxmemory-policy", "noeviction"));

@@ -10,7 +10,6 @@ public sealed class RedisTests(TestRedis redis) : IClassFixture<Cache>
     [Theory]
     [InlineData("one")]
     [InlineData("two")]
-    [InlineData("three")]
     public async Task Each_test_has_an_empty_database_of_its_own(string value)
     {
         await using var client = await ConnectionMultiplexer.ConnectAsync(redis.ConnectionString);

@@ -20,14 +20,16 @@ public sealed class Library() : SystemFixture(
 [Needs("redis-server")]
 public sealed class ArangoSystemTests(Library library, ArangoCluster cluster, IFailurePoints failurePoints, IAgency agency, TestDatabase database) : IClassFixture<Library>
 {
-    [Theory]
-    [InlineData("Db.Url", "db", "url")]
-    [InlineData("Db.Address", "db", "address")]
-    [InlineData("Db.User", "db", "user")]
-    [InlineData("Db.Password", "db", "password")]
-    [InlineData("Cache", "cache", "address")]
-    public async Task An_application_finds_each_server_by_its_name(string setting, string server, string value) =>
-        Assert.Equal(library[server].Access[value], await library["web"].HttpClient.GetStringAsync($"/setting/{setting}"));
+    [Fact]
+    public async Task An_application_finds_each_server_by_its_name()
+    {
+        foreach (var value in new[] { "url", "address", "user", "password" })
+        {
+            Assert.Equal(library["db"].Access[value], await library["web"].HttpClient.GetStringAsync($"/setting/Db.{value}"));
+        }
+
+        Assert.Equal(library["cache"].Access["address"], await library["web"].HttpClient.GetStringAsync("/setting/Cache"));
+    }
 
     [Fact]
     public void The_cluster_is_available_as_the_types_of_its_kit()

@@ -88,7 +88,7 @@ public sealed class ChangedRowsTests
     [Fact]
     public async Task Without_a_reset_ArangoDB_shows_its_leftovers_and_does_not_claim_that_nothing_else_has_changed()
     {
-        await using var series = CreateArango(new SingleServerSpec());
+        await using var series = CreateArango(new SingleServerSpec { ResetData = false });
 
         var idle = await FailAsync(series, () => Task.CompletedTask);
         var writing = await FailAsync(series, async () =>

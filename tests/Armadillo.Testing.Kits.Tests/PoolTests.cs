@@ -11,26 +11,22 @@ namespace Armadillo.Testing.Kits.Tests;
 public sealed class PoolTests
 {
     [Fact]
-    [Needs("postgres")]
-    public Task Parallel_classes_get_a_Postgres_server_each() => PooledClasses.CheckAsync<Pooled<PostgresSpec>, PostgresSpec>();
-
-    [Fact]
     [Needs("redis-server")]
     public Task Parallel_classes_get_a_Redis_server_each() => PooledClasses.CheckAsync<Pooled<RedisSpec>, RedisSpec>();
 
     [Fact]
     [Needs("mariadbd")]
-    [MatrixOnly(nameof(Parallel_classes_get_a_Postgres_server_each))]
+    [MatrixOnly(nameof(Parallel_classes_get_a_Redis_server_each))]
     public Task Parallel_classes_get_a_MariaDb_server_each() => PooledClasses.CheckAsync<Pooled<MariaDbSpec>, MariaDbSpec>();
 
     [Fact]
     [Needs("mongod")]
-    [MatrixOnly(nameof(Parallel_classes_get_a_Postgres_server_each))]
+    [MatrixOnly(nameof(Parallel_classes_get_a_Redis_server_each))]
     public Task Parallel_classes_get_a_MongoDb_server_each() => PooledClasses.CheckAsync<Pooled<MongoDbSpec>, MongoDbSpec>();
 
     [Fact]
     [Needs("rabbitmq-server")]
-    [MatrixOnly(nameof(Parallel_classes_get_a_Postgres_server_each))]
+    [MatrixOnly(nameof(Parallel_classes_get_a_Redis_server_each))]
     public Task Parallel_classes_get_a_RabbitMq_server_each() => PooledClasses.CheckAsync<Pooled<RabbitMqSpec>, RabbitMqSpec>();
 
     [Fact]

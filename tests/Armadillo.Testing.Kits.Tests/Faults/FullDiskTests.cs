@@ -18,7 +18,7 @@ public sealed class FullDiskTests
     public async Task Npgsql_gets_disk_full_as_from_a_failure_point_and_recovers()
     {
         const string Insert = "INSERT INTO sales SELECT generate_series(1, 1000)";
-        await using var series = new TestSeries<Till>(static () => new Till());
+        await using var series = await Series.StartAsync(static () => new Till());
         var (till, db) = (series.Fixture, series.Fixture["db"]);
         await using var source = NpgsqlDataSource.Create($"{db.Access["connectionString"]};Pooling=false");
 
@@ -66,7 +66,7 @@ public sealed class FullDiskTests
     [Fact]
     public async Task StackExchange_Redis_gets_MISCONF_and_recovers()
     {
-        await using var series = new TestSeries<Cache>(static () => new Cache());
+        await using var series = await Series.StartAsync(static () => new Cache());
         var (topology, server) = (series.Fixture.Topology, series.Fixture.GetServer<RedisServer>());
         await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);
 
@@ -149,6 +149,6 @@ public sealed class FullDiskTests
     {
         protected override void ConfigureServices(IServiceCollection services) => services
             .Configure<ArmadilloOptions>(options => options.Retention = Retention.Delete)
-            .Configure<TestOptions>(options => (options.FailureBundles, options.AfterCrash) = (false, CrashBehavior.FreshTopology));
+            .Configure<TestOptions>(options => options.FailureBundles = false);
     }
 }

@@ -14,7 +14,7 @@ public sealed class LostCommitTests
     [Fact]
     public async Task A_commit_succeeds_although_its_client_never_hears_of_it()
     {
-        await using var series = new TestSeries<Till>(static () => new Till());
+        await using var series = await Series.StartAsync(static () => new Till());
         var till = series.Fixture;
         await using var source = NpgsqlDataSource.Create($"{till["db"].Access["connectionString"]};Command Timeout=2");
 
@@ -63,7 +63,7 @@ public sealed class LostCommitTests
     [Fact]
     public async Task The_next_test_finds_no_broken_connection_in_a_pool()
     {
-        await using var series = new TestSeries<Till>(static () => new Till());
+        await using var series = await Series.StartAsync(static () => new Till());
         var db = series.Fixture["db"];
 
         await series.RunAsync(async () =>
@@ -88,7 +88,7 @@ public sealed class LostCommitTests
     [InlineData(false)]
     public async Task A_request_that_a_block_holds_does_not_reach_the_next_test(bool isHealedByTest)
     {
-        await using var series = new TestSeries<LinkedCache>(static () => new LinkedCache());
+        await using var series = await Series.StartAsync(static () => new LinkedCache());
         var cache = series.Fixture;
         await using var client = await ConnectionMultiplexer.ConnectAsync(cache.GetServer<RedisServer>().ConnectionString);
 

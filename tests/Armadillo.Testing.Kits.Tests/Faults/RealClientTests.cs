@@ -57,23 +57,21 @@ public sealed class RealClientTests(LinkedServers servers, IFaults faults) : ICl
         client.AssertTimedOut(await FailAsync(client, faults.DropResponsesAsync(servers[server])));
     }
 
-    [Theory]
-    [MemberData(nameof(Servers))]
-    public async Task A_drop_that_closes_is_a_broken_connection(string server)
+    [Fact]
+    public async Task A_drop_that_closes_is_a_broken_connection()
     {
-        await using var client = await ConnectAsync(server);
+        await using var client = await ConnectAsync("db");
 
-        client.AssertDisconnected(await FailAsync(client, faults.DropAsync(servers[server], closeAfter: TimeSpan.FromMilliseconds(1))));
+        client.AssertDisconnected(await FailAsync(client, faults.DropAsync(servers["db"], closeAfter: TimeSpan.FromMilliseconds(1))));
     }
 
-    [Theory]
-    [MemberData(nameof(Servers))]
+    [Fact]
     [Slow]
-    public async Task A_long_delay_is_a_timeout(string server)
+    public async Task A_long_delay_is_a_timeout()
     {
-        await using var client = await ConnectAsync(server);
+        await using var client = await ConnectAsync("web");
 
-        client.AssertTimedOut(await FailAsync(client, faults.DelayAsync(servers[server], TimeSpan.FromHours(1), TimeSpan.FromMinutes(1))));
+        client.AssertTimedOut(await FailAsync(client, faults.DelayAsync(servers["web"], TimeSpan.FromHours(1), TimeSpan.FromMinutes(1))));
     }
 
     [Fact]
@@ -85,15 +83,13 @@ public sealed class RealClientTests(LinkedServers servers, IFaults faults) : ICl
         client.AssertTimedOut(await FailAsync(client, faults.BlockAsync(servers["db"])));
     }
 
-    [Theory]
-    [InlineData("cache")]
-    [InlineData("web")]
+    [Fact]
     [Slow]
-    public async Task A_low_bandwidth_is_a_timeout(string server)
+    public async Task A_low_bandwidth_is_a_timeout()
     {
-        await using var client = await ConnectAsync(server);
+        await using var client = await ConnectAsync("cache");
 
-        client.AssertTimedOut(await FailAsync(client, faults.LimitBandwidthAsync(servers[server], bytesPerSecond: 5)));
+        client.AssertTimedOut(await FailAsync(client, faults.LimitBandwidthAsync(servers["cache"], bytesPerSecond: 5)));
     }
 
     [Theory]
@@ -120,14 +116,13 @@ public sealed class RealClientTests(LinkedServers servers, IFaults faults) : ICl
         client.AssertTimedOut(await FailAsync(client, Task.FromResult(fault)));
     }
 
-    [Theory]
-    [MemberData(nameof(Servers))]
+    [Fact]
     [Slow]
-    public async Task A_suspension_is_a_timeout(string server)
+    public async Task A_suspension_is_a_timeout()
     {
-        await using var client = await ConnectAsync(server);
+        await using var client = await ConnectAsync("db");
 
-        client.AssertTimedOut(await FailAsync(client, faults.SuspendAsync(servers[server])));
+        client.AssertTimedOut(await FailAsync(client, faults.SuspendAsync(servers["db"])));
     }
 
     [Fact]

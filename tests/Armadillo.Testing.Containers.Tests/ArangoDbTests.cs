@@ -65,6 +65,7 @@ public sealed class ArangoDbTests : ContainerTest
         {
             await ArangodImage.BuildAsync(Starter);
             await using var fixture = new SingleServerFixture();
+            await fixture.StartAsync();
 
             Assert.Equal($"arangod in {ArangodImage.Name}", fixture.Topology.ServerDescription);
         }

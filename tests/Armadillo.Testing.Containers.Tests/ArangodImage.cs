@@ -7,11 +7,23 @@ internal static class ArangodImage
 {
     public const string Name = "armadillo-tests/arangodb:3.12";
 
+    private static readonly Lock _lock = new();
+    private static Task? _build;
+
     /// <summary>The native emulator, which needs little more than a C library.</summary>
     public static string Program { get; } =
         Path.Combine(AppContext.BaseDirectory, "arangod-emulator", $"linux-{RuntimeInformation.OSArchitecture.ToString().ToLowerInvariant()}", "arangod-emulator");
 
-    public static async Task BuildAsync(ITopologyStarter starter)
+    /// <summary>Builds it with the starter of the first test that asks.</summary>
+    public static Task BuildAsync(ITopologyStarter starter)
+    {
+        lock (_lock)
+        {
+            return _build ??= BuildOnceAsync(starter);
+        }
+    }
+
+    private static async Task BuildOnceAsync(ITopologyStarter starter)
     {
         var context = Directory.CreateTempSubdirectory("image-").FullName;
         try

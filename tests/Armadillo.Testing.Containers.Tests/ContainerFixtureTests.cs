@@ -9,6 +9,7 @@ public sealed class ContainerFixtureTests : ContainerTest
     public async Task A_one_line_fixture_runs_a_server_from_an_image()
     {
         await using var redis = new Redis();
+        await redis.StartAsync();
 
         Assert.Equal("+PONG", await AskRedisAsync(redis.Address, "PING"));
         Assert.Equal("redis", redis.Server.Name);

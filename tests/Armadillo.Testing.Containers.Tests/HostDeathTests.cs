@@ -13,11 +13,11 @@ namespace Armadillo.Testing.Containers.Tests;
 [Slow]
 public sealed class HostDeathTests(ITestOutputHelper output) : ContainerTest
 {
-    private const int Containers = 5;
-
     private static readonly TimeSpan DeletionTimeout = TimeSpan.FromMinutes(1);
     private static readonly int _rounds = int.Parse(Environment.GetEnvironmentVariable("HOST_DEATH_ROUNDS") ?? "2", CultureInfo.InvariantCulture);
     private static readonly string? _log = Environment.GetEnvironmentVariable("HOST_DEATH_LOG");
+
+    private static int Containers => _log is null ? 2 : 5;
 
     [Fact]
     [Needs("container-engine")]

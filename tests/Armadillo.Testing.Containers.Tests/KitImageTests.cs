@@ -54,29 +54,19 @@ public sealed class KitImageTests : ContainerTest
 
     [Fact]
     [Needs("container-engine")]
-    public Task A_test_has_a_Redis_database_in_a_container() => UseAsync<TestRedis>(new RedisSpec { Image = RedisImage }, async database =>
-    {
-        await using var connection = await ConnectionMultiplexer.ConnectAsync(database.ConnectionString);
-        await connection.GetDatabase().StringSetAsync("key", "value");
+    public Task A_test_has_a_Redis_database_in_the_fallback_image_which_reads_its_password_from_the_file() => UseAsync<TestRedis>(
+        new RedisSpec { FallbackImage = RedisImage, Executable = "/nowhere/redis-server", Arguments = ["--requirepass", "secret"] },
+        async database =>
+        {
+            await using var connection = await ConnectionMultiplexer.ConnectAsync(database.ConnectionString);
+            await connection.GetDatabase().StringSetAsync("key", "value");
 
-        Assert.Equal("value", await database.ExecuteAsync("GET", "key"));
-    });
+            Assert.Equal("value", await database.ExecuteAsync("GET", "key"));
+        });
 
     [Fact]
     [Needs("container-engine")]
     public Task Parallel_classes_get_a_container_each() => PooledClasses.CheckAsync<PooledRedis, RedisSpec>();
-
-    [Fact]
-    [Needs("container-engine")]
-    public Task The_fallback_image_runs_where_the_server_is_missing() => UseAsync<TestRedis>(
-        new RedisSpec { FallbackImage = RedisImage, Executable = "/nowhere/redis-server" },
-        async database => Assert.Equal("PONG", await database.ExecuteAsync("PING")));
-
-    [Fact]
-    [Needs("container-engine")]
-    public Task Redis_in_a_container_reads_its_password_from_the_file() => UseAsync<TestRedis>(
-        new RedisSpec { Image = RedisImage, Arguments = ["--requirepass", "secret"] },
-        async database => Assert.Equal("PONG", await database.ExecuteAsync("PING")));
 
     [Fact]
     [Needs("container-engine")]
@@ -109,6 +99,7 @@ public sealed class KitImageTests : ContainerTest
     public async Task A_Redis_replica_in_a_container_has_the_keys_of_its_primary()
     {
         await using var system = new ReplicatedCache();
+        await system.StartAsync();
         var replica = system.GetServer<RedisServer>("replica");
 
         await system.GetServer<RedisServer>("primary").ExecuteAsync("SET", "key", "value");
@@ -176,6 +167,7 @@ public sealed class KitImageTests : ContainerTest
 
     [Fact]
     [Needs("container-engine", "mysql")]
+    [MatrixOnly(nameof(A_test_has_a_MariaDB_database_in_a_container_whose_installation_stays_as_it_is))]
     public async Task A_test_has_a_MySQL_database_with_time_zones_in_a_container()
     {
         const string Image = "armadillo-tests/mysql:9";

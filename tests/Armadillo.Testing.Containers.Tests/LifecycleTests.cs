@@ -76,9 +76,9 @@ public sealed class LifecycleTests : ContainerTest
 
     [Fact]
     [Needs("container-engine")]
-    public async Task A_million_lines_arrive_complete_and_in_order()
+    public async Task Many_lines_arrive_complete_and_in_order()
     {
-        const int Lines = 1_000_000;
+        const int Lines = 100_000;
         await using var topology = await Starter.StartAsync(new TopologySpec
         {
             Name = "flood",

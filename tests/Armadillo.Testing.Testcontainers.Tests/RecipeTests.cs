@@ -59,7 +59,7 @@ public sealed class RecipeTests : IAsyncLifetime
     public async Task An_application_in_the_test_process_finds_its_database_after_a_test_has_restarted_or_stopped_it()
     {
         var container = CreateContainer();
-        await using var tests = new TestSeries<Servers>(() => new Servers(container.AsServer("db", reset: RespawnAsync)));
+        await using var tests = await Series.StartAsync(() => new Servers(container.AsServer("db", reset: RespawnAsync)));
         var database = tests.Fixture["db"];
         await using var factory = new WebApplicationFactory<Program>();
         using var client = factory

@@ -9,6 +9,7 @@ public sealed class ComposeFixtureTests : ContainerTest
     public async Task A_compose_file_can_be_used_as_a_fixture()
     {
         await using var shop = new Shop();
+        await shop.StartAsync();
 
         Assert.Equal("+PONG", await AskRedisAsync(shop["store"].Address, "PING"));
         Assert.Equal("$9", await AskRedisAsync(shop["store"].Address, "GET animal"));

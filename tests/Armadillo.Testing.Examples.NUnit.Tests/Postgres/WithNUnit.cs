@@ -7,7 +7,7 @@ namespace Examples.Postgres.WithNUnit;
 public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
 
 #region docs/start/test-frameworks.md
-[TopologyTests, FixtureLifeCycle(LifeCycle.InstancePerTestCase), Parallelizable(ParallelScope.All)]
+[TopologyTests, Parallelizable(ParallelScope.All)]
 public sealed class OrderTests
 {
     private readonly TestDatabase _database;

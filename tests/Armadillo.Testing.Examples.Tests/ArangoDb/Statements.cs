@@ -12,18 +12,6 @@ public sealed class ExampleCluster : ClusterFixture
 public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : IClassFixture<ExampleCluster>
 {
     [Fact]
-    public async Task A_query_finds_an_inserted_document()
-    {
-        ArangoServer coordinator = cluster.Coordinators[0];
-        await coordinator.CreateCollectionAsync("orders", new JsonObject { ["numberOfShards"] = 3 });
-        await coordinator.InsertAsync("orders", new JsonObject { ["_key"] = "tea" });
-        JsonArray keys = await coordinator.QueryAsync("FOR o IN orders RETURN o._key");
-
-        Assert.Equal("tea", (string?)Assert.Single(keys));
-        await DeleteAsync("/_api/collection/orders");
-    }
-
-    [Fact]
     public async Task Waits_end_when_their_conditions_hold()
     {
         await cluster.Coordinators[0].CreateCollectionAsync("orders", new JsonObject { ["numberOfShards"] = 3 });

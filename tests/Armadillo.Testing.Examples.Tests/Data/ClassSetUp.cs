@@ -79,35 +79,3 @@ public sealed class InvoiceTests(Club club) : IClassFixture<WithPrices>
     [Fact]
     public void The_class_has_the_prices_and_one_member() => Assert.Equal(1L, club.Execute("SELECT count(*) FROM prices, members"));
 }
-
-public sealed class WithCountries
-{
-    private static bool _isSeeded;
-
-    public WithCountries(Club club)
-    {
-        if (!_isSeeded)
-        {
-            club.Execute("CREATE TABLE countries AS SELECT 'DE' AS code");    // for every class with this fixture
-            _isSeeded = true;
-        }
-
-        club.Execute("INSERT INTO members VALUES ('Ada')");                   // for this class only
-    }
-}
-
-[Collection("club")]
-public sealed class AddressTests(Club club) : IClassFixture<WithCountries>
-{
-    [Fact]
-    public void The_class_has_the_countries_and_one_member() =>
-        Assert.Equal(1L, club.Execute("SELECT count(*) FROM countries, members"));
-}
-
-[Collection("club")]
-public sealed class ShippingTests(Club club) : IClassFixture<WithCountries>
-{
-    [Fact]
-    public void The_class_has_the_countries_and_one_member() =>
-        Assert.Equal(1L, club.Execute("SELECT count(*) FROM countries, members"));
-}

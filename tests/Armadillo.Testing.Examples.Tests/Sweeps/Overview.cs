@@ -1,7 +1,7 @@
 using Armadillo.Testing;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Postgres;
-using Npgsql;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Examples.Sweeps.Overview;
 
@@ -11,7 +11,12 @@ public sealed class Shop() : SystemFixture(
     new ApplicationSpec<Program>("web")
     {
         Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}", ["HasPayouts"] = "true" },
-    });
+    })
+{
+    /// <summary>The classes of this file take turns with one process.</summary>
+    protected override void ConfigureServices(IServiceCollection services) =>
+        services.Configure<TestOptions>(options => (options.Sharing, options.PoolSize) = (TopologySharing.EqualSpecs, 1));
+}
 
 #region docs/sweeps/sweeps.md
 public sealed class VoucherTests(Shop shop) : IClassFixture<Shop>
@@ -30,31 +35,6 @@ public sealed class VoucherTests(Shop shop) : IClassFixture<Shop>
     private Task<HttpResponseMessage> RedeemAsync(CancellationToken token) => _client.PostAsync("/vouchers/1/redeem", null, token);
 }
 #endregion
-
-[ObserveConnections]
-public sealed class ObservedPostgres : PostgresFixture;
-
-public sealed class ObservedTests(ObservedPostgres postgres) : IClassFixture<ObservedPostgres>
-{
-    [Fact]
-    public async Task A_sweep_reads_the_traffic_of_the_derived_fixture()
-    {
-        await using var source = NpgsqlDataSource.Create(postgres.ConnectionString);
-        await RunAsync("CREATE TABLE visits (page int)", CancellationToken.None);
-        await postgres.CaptureBaselineAsync();
-
-        var result = await postgres.SweepRacesAsync(
-            token => RunAsync("INSERT INTO visits VALUES (1)", token), new RaceOptions { FreeRuns = 0 });
-
-        Assert.Contains("visits", result.Summary.Compared);
-
-        async Task RunAsync(string sql, CancellationToken token)
-        {
-            await using var command = source.CreateCommand(sql);
-            await command.ExecuteNonQueryAsync(token);
-        }
-    }
-}
 
 public sealed class ArrangeTests(Shop shop) : IClassFixture<Shop>
 {

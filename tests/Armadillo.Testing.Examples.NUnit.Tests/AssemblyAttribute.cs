@@ -1,1 +1,0 @@
-[assembly: Armadillo.Testing.ArmadilloTests]

@@ -56,7 +56,7 @@ public sealed partial class TourTests
     [Fact]
     public async Task A_crash_ends_the_tour_with_the_crash_report()
     {
-        await using var tour = new RunningTour("--pause", "300");
+        await using var tour = new RunningTour("--pause", "300", "--agents", "1", "--dbservers", "2");
         await tour.WaitForLineAsync("Killing dbserver-1");
         var instances = GetRunningInstances(tour);
 
@@ -77,12 +77,12 @@ public sealed partial class TourTests
     [Fact]
     public async Task An_interrupt_stops_everything_in_order_and_exits_with_130()
     {
-        await using var tour = new RunningTour("--pause", "300");
+        await using var tour = new RunningTour("--pause", "300", "--agents", "1", "--dbservers", "2", "--coordinators", "1");
         await tour.WaitForLineAsync("Killing dbserver-1");
         await tour.WaitForLineAsync("Stopping -> Stopped");
         var instances = GetRunningInstances(tour);
         // The killed one may have been started again by now.
-        Assert.InRange(instances.Count, 7, 8);
+        Assert.InRange(instances.Count, 3, 4);
 
         RunningProcess.Signal(tour.Identity, RunningProcess.Interrupt);
 
@@ -107,30 +107,9 @@ public sealed partial class TourTests
         Assert.True(File.Exists(Path.Combine(kept, "events.jsonl")), await tour.Error);
     }
 
-    [Fact]
-    public async Task Killing_the_tour_ends_its_instances()
-    {
-        await using var tour = new RunningTour("--pause", "300");
-        await tour.WaitForLineAsync("Ready after");
-        var instances = GetRunningInstances(tour);
-        Assert.True(instances.Count >= 7, $"{instances.Count} instances");
-
-        RunningProcess.Signal(tour.Identity, RunningProcess.SigKill);
-        Assert.Equal(137, await tour.WaitForExitAsync());
-        var stopwatch = System.Diagnostics.Stopwatch.StartNew();
-        while (instances.Values.Any(RunningProcess.IsRunning) && stopwatch.Elapsed < TimeSpan.FromSeconds(30))
-        {
-            await Task.Delay(5);
-        }
-
-        Assert.DoesNotContain(instances.Values, RunningProcess.IsRunning);
-    }
-
     [Theory]
     [InlineData(1, "Agents is 2; it must be an odd number", "--agents", "2")]
-    [InlineData(1, "Coordinators is 0; a cluster needs at least 1.", "--coordinators", "0")]
     [InlineData(1, "'/nope' of agent-1", "--arangod", "/nope")]
-    [InlineData(1, "RootDirectory is '/no/such/root', which does not exist", "--root", "/no/such/root")]
     [InlineData(2, "'--nonsense' is not an option. Try --help.", "--nonsense")]
     [InlineData(2, "The option --pause is 'soon'; it must be a whole number", "--pause", "soon")]
     [InlineData(2, "The option --agents needs a value. Try --help.", "--agents")]

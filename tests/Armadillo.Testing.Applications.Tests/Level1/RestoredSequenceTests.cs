@@ -31,9 +31,10 @@ public sealed class RestoredSequenceTests
         await tests.RunAsync(async () => Assert.Equal("1", await tests.Fixture.DrawAsync("numbers")));
     }
 
-    private sealed class SeededShop() : WebFixture<Program>(
-        new PostgresSpec { Name = "dbup", Migrations = [SqlMigration.FromSql("CREATE SEQUENCE ids INCREMENT 10; CREATE SEQUENCE numbers")] })
+    private sealed class SeededShop() : WebFixture<Program>(new PostgresSpec { Name = "dbup", Migrations = [SqlMigration.FromSql(Schema)] })
     {
+        private const string Schema = "CREATE SEQUENCE ids INCREMENT 10; CREATE SEQUENCE numbers";
+
         public string? SeededId { get; private set; }
 
         public Task<string> DrawAsync(string sequence) =>

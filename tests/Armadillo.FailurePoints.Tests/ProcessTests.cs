@@ -142,6 +142,7 @@ public sealed class ProcessTests(Web web) : IClassFixture<Web>
     public async Task The_cleanup_reports_points_that_were_never_hit_and_ends_the_rest()
     {
         await using var tests = new TestSeries<Web>(() => new Web());
+        await tests.Fixture.StartAsync();
         var application = tests.Fixture["web"];
         Task? held = null;
 

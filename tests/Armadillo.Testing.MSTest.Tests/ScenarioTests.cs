@@ -2,7 +2,20 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.MSTest.Tests;
 
-public sealed class MSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios");
+public sealed class MSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")
+{
+    protected override string Filter => MainScenarios;
+}
+
+public sealed class MSTestLevel1Run() : Level1Run("Armadillo.Testing.MSTest.Scenarios");
+
+public sealed class Level1Tests(MSTestLevel1Run run) : Level1ScenarioTests(run), IClassFixture<MSTestLevel1Run>
+{
+    private readonly MSTestLevel1Run _run = run;
+
+    [Fact]
+    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "Hook", testCount: 6);
+}
 
 public sealed class SweptMSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")
 {
@@ -22,6 +35,7 @@ public sealed class SuiteSweepTests(SweptMSTestRun run) : IClassFixture<SweptMST
     }
 }
 
+[MatrixOnly("XunitInterruptedRunTests")]
 public sealed class MSTestInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.MSTest.Scenarios");
 
 [MatrixOnly("XunitHungRunTests")]
@@ -31,9 +45,6 @@ public sealed class MSTestHungRunTests() : HungRunTests("Armadillo.Testing.MSTes
 public sealed class ScenarioTests(MSTestRun run) : SharedScenarioTests(run), IClassFixture<MSTestRun>
 {
     private readonly MSTestRun _run = run;
-
-    [Fact]
-    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "Hook", testCount: 6);
 
     [Fact]
     public void Each_data_row_is_a_separate_test()

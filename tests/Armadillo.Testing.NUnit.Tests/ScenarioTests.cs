@@ -2,17 +2,19 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.NUnit.Tests;
 
-[Slow]
+[MatrixOnly("XunitInterruptedRunTests")]
 public sealed class NUnitInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.NUnit.Scenarios");
 
 [MatrixOnly("XunitHungRunTests")]
-[Slow]
 public sealed class NUnitHungRunTests() : HungRunTests("Armadillo.Testing.NUnit.Scenarios");
 
 /// <summary>Checks the scenarios that all adapters share and those that are specific to NUnit.</summary>
 public sealed class ScenarioTests(NUnitRun run) : SharedScenarioTests(run), IClassFixture<NUnitRun>
 {
     private readonly NUnitRun _run = run;
+
+    [Fact]
+    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "SetUpOf", testCount: 37);
 
     [Theory]
     [InlineData("first")]

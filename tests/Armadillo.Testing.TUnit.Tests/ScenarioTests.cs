@@ -3,9 +3,27 @@ using Armadillo.Testing.SuiteRuns;
 namespace Armadillo.Testing.TUnit.Tests;
 
 /// <summary>Runs the scenarios.</summary>
-public sealed class TUnitRun() : SuiteRun("Armadillo.Testing.TUnit.Scenarios")
+public sealed class TUnitRun() : SuiteRun("Armadillo.Testing.TUnit.Scenarios", "--treenode-filter", "/*/(!*.Level1)/*/*")
 {
     public override TestPlatform Platform => TestPlatform.Program;
+}
+
+public sealed class TUnitLevel1Run() : Level1Run("Armadillo.Testing.TUnit.Scenarios")
+{
+    public override TestPlatform Platform => TestPlatform.Program with { Settings = ["--treenode-filter", "/*/*.Level1/*/*"] };
+
+    protected override string? Filter => null;
+}
+
+public sealed class Level1Tests(TUnitLevel1Run run) : Level1ScenarioTests(run), IClassFixture<TUnitLevel1Run>
+{
+    private readonly TUnitLevel1Run _run = run;
+
+    [Fact]
+    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "Hook", testCount: 6);
+
+    [Fact]
+    public void What_a_hook_writes_before_a_test_is_reset() => Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("StaticFixtureInHook."));
 }
 
 public sealed class TUnitInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.TUnit.Scenarios", TestPlatform.Program);
@@ -16,9 +34,6 @@ public sealed class TUnitHungRunTests() : HungRunTests("Armadillo.Testing.TUnit.
 public sealed class ScenarioTests(TUnitRun run) : SharedScenarioTests(run), IClassFixture<TUnitRun>
 {
     private readonly TUnitRun _run = run;
-
-    [Fact]
-    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "Hook", testCount: 6);
 
     [Fact]
     public void Each_data_row_is_a_separate_test()
@@ -62,9 +77,6 @@ public sealed class ScenarioTests(TUnitRun run) : SharedScenarioTests(run), ICla
     [Fact]
     public void Fixtures_in_properties_and_parameters_are_reset() =>
         Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("OtherInjection."));
-
-    [Fact]
-    public void What_a_hook_writes_before_a_test_is_reset() => Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("StaticFixtureInHook."));
 
     [Fact]
     public void A_class_with_a_constructor_of_its_own_is_left_to_it() => Assert.Equal(["Passed"], _run.GetOutcomes("OwnConstruction."));

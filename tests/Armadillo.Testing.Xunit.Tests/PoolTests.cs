@@ -2,7 +2,6 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.Xunit.Tests;
 
-[Slow]
 public sealed class PoolTests
 {
     private const string Project = "Armadillo.Testing.Xunit.ScopedScenarios";

@@ -7,6 +7,9 @@ public sealed class ScopedScenarioTests(ScopedRun run) : SharedScenarioTests(run
     private readonly ScopedRun _run = run;
 
     [Fact]
+    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "SetUpOf", testCount: 18);
+
+    [Fact]
     public void A_custom_test_framework_still_runs() =>
         Assert.Contains("the user's own framework runs the tests", _run.Output, StringComparison.Ordinal);
 

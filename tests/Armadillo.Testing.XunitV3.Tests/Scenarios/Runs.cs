@@ -8,15 +8,16 @@ public sealed class PlainRun() : PlainSuiteRun("Armadillo.Testing.XunitV3.Scenar
 /// <summary>Runs the scenarios of an assembly with [ArmadilloTestFramework].</summary>
 public sealed class ScopedRun() : SuiteRun("Armadillo.Testing.XunitV3.ScopedScenarios")
 {
-    protected override string Filter => "FullyQualifiedName!~Debugged&FullyQualifiedName!~.Pools.";
+    protected override string Filter => MainScenarios;
 }
 
 /// <summary>The same suite on version 4 of xUnit v3.</summary>
 public sealed class Xunit4Run() : SuiteRun("Armadillo.Testing.XunitV3.Xunit4Scenarios")
 {
-    protected override string Filter => "FullyQualifiedName!~Debugged";
+    protected override string Filter => MainScenarios;
 }
 
+[MatrixOnly("XunitInterruptedRunTests")]
 public sealed class Xunit3InterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.XunitV3.ScopedScenarios");
 
 public sealed class Xunit3HungRunTests() : HungRunTests("Armadillo.Testing.XunitV3.ScopedScenarios");
@@ -39,4 +40,15 @@ public sealed class DebuggedTests(DebuggedRun run) : IClassFixture<DebuggedRun>
 {
     [Fact]
     public void Tests_have_no_time_limit() => Assert.Equal(["Passed"], run.GetOutcomes("Debugged."));
+}
+
+public sealed class Xunit3Level1Run() : Level1Run("Armadillo.Testing.XunitV3.ScopedScenarios");
+
+[MatrixOnly("Armadillo.Testing.Xunit.Tests.Scenarios.Level1Tests")]
+public sealed class Level1Tests(Xunit3Level1Run run) : Level1ScenarioTests(run), IClassFixture<Xunit3Level1Run>
+{
+    private readonly Xunit3Level1Run _run = run;
+
+    [Fact]
+    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "SetUpOf", testCount: 36);
 }

@@ -2,6 +2,7 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.XunitV3.Tests.Scenarios;
 
+[MatrixOnly(nameof(Xunit4Tests))]
 public sealed class Xunit3Tests(ScopedRun run) : ScopedTests(run), IClassFixture<ScopedRun>;
 
 public sealed class Xunit4Tests(Xunit4Run run) : ScopedTests(run), IClassFixture<Xunit4Run>;
@@ -13,6 +14,9 @@ public abstract class ScopedTests(SuiteRun run) : SharedScenarioTests(run)
     [Fact]
     public void A_fixture_with_constructor_arguments_serves_a_class_while_another_instance_exists() =>
         Assert.Equal(["Passed"], _run.GetOutcomes("WithArguments."));
+
+    [Fact]
+    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "SetUpOf", testCount: 18);
 
     [Fact]
     public void A_custom_test_framework_still_runs() =>

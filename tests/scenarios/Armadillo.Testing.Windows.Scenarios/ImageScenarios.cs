@@ -9,6 +9,7 @@ public sealed class ImageScenarios
     public async Task Redis_finds_its_files_under_Linux_paths_and_keeps_its_data_after_a_kill()
     {
         await using var system = new Cache();
+        await system.StartAsync();
         var redis = system.GetServer<RedisServer>();
         await redis.ExecuteAsync("SET", "animal", "armadillo");
 

@@ -109,13 +109,6 @@ public abstract class OneTimeMethods : SetUpTests
     public void TearDown() => new SetUpPlan(GetType()).TearDown(() => Shelf);
 }
 
-/// <summary>All classes use one static fixture, and all their tests wait for the same few workers.</summary>
-[Parallelizable(ParallelScope.All)]
-public abstract class SetUpOfStatic : OneTimeMethods
-{
-    protected override Shelf Shelf => Everywhere.Fixture.Shelf;
-}
-
 public sealed class EqualShelf : ShelfFixture;
 
 /// <summary>Each class has its own fixture, and equal fixtures share a server.</summary>
@@ -124,13 +117,6 @@ public abstract class SetUpOfEqual(EqualShelf fixture) : OneTimeMethods
 {
     protected override Shelf Shelf => fixture.Shelf;
 }
-
-public sealed class SetUpOfStatic1 : SetUpOfStatic;
-public sealed class SetUpOfStatic2 : SetUpOfStatic;
-public sealed class SetUpOfStatic3 : SetUpOfStatic;
-public sealed class SetUpOfStatic4 : SetUpOfStatic;
-public sealed class SetUpOfStatic5 : SetUpOfStatic;
-public sealed class SetUpOfStatic6 : SetUpOfStatic;
 
 [TopologyTests] public sealed class SetUpOfEqual1(EqualShelf fixture) : SetUpOfEqual(fixture);
 [TopologyTests] public sealed class SetUpOfEqual2(EqualShelf fixture) : SetUpOfEqual(fixture);
@@ -156,14 +142,6 @@ public abstract class ClassFixture : IDisposable
         GC.SuppressFinalize(this);
         _plan.TearDown(_getShelf);
     }
-}
-
-public sealed class OnStatic<TClass>() : ClassFixture(typeof(TClass), () => Everywhere.Fixture.Shelf);
-
-/// <summary>All classes use one static fixture, each in a collection of its own.</summary>
-public abstract class SetUpOfStatic<TClass> : SetUpTests, IClassFixture<OnStatic<TClass>>
-{
-    protected override Shelf Shelf => Everywhere.Fixture.Shelf;
 }
 
 /// <summary>The collection has a set-up too, and its classes know only a stored address.</summary>
@@ -195,13 +173,6 @@ public abstract class SetUpOfGroup<TClass>(Group group) : SetUpTests, IClassFixt
 
     protected override IEnumerable<string> OfGroup => ["of-the-group"];
 }
-
-public sealed class SetUpOfStatic1 : SetUpOfStatic<SetUpOfStatic1>;
-public sealed class SetUpOfStatic2 : SetUpOfStatic<SetUpOfStatic2>;
-public sealed class SetUpOfStatic3 : SetUpOfStatic<SetUpOfStatic3>;
-public sealed class SetUpOfStatic4 : SetUpOfStatic<SetUpOfStatic4>;
-public sealed class SetUpOfStatic5 : SetUpOfStatic<SetUpOfStatic5>;
-public sealed class SetUpOfStatic6 : SetUpOfStatic<SetUpOfStatic6>;
 
 public sealed class SetUpOfGroup1(Group group) : SetUpOfGroup<SetUpOfGroup1>(group);
 public sealed class SetUpOfGroup2(Group group) : SetUpOfGroup<SetUpOfGroup2>(group);

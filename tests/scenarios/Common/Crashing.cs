@@ -15,24 +15,13 @@ public sealed partial class Crashing(CrashingServer fixture)
     public async Task A_runs_before_the_crash() => await fixture.Server.GetAsync("/_api/version");
 
     [Test]
-    public async Task B_waits_while_it_crashes()
-    {
-        var wait = fixture.Topology.WaitAsync(Condition.When("never", (_, _) => ValueTask.FromResult((false, "no"))), TimeSpan.FromMinutes(5));
-        Outside.Kill(fixture.Server.Instance);
-        await wait;
-    }
+    public async Task B_waits_while_it_crashes() => await Outside.KillDuringWaitAsync(fixture.Server.Instance, fixture.Topology);
 
     [Test]
     public async Task C_comes_after_the_crash() => await fixture.Server.GetAsync("/_api/version");
-
-    [Test]
-    public async Task D_comes_later() => await fixture.Server.GetAsync("/_api/version");
 }
 
-public sealed class UnnoticedServer : ScenarioServer
-{
-    protected override void Configure(TestOptions options) => options.AfterCrash = CrashBehavior.FreshTopology;
-}
+public sealed class UnnoticedServer : ScenarioServer;
 
 /// <summary>A crash that the body of the test does not notice, on a topology that is replaced.</summary>
 #if TOPOLOGY_TESTS
@@ -91,5 +80,12 @@ internal static class Outside
     {
         using var process = Process.GetProcessById(instance.ProcessId!.Value);
         process.Kill();
+    }
+
+    public static async Task KillDuringWaitAsync(Instance instance, Topology topology)
+    {
+        var wait = topology.WaitAsync(Condition.When("never", (_, _) => ValueTask.FromResult((false, "no"))), TimeSpan.FromMinutes(5));
+        Kill(instance);
+        await wait;
     }
 }

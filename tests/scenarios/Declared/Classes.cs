@@ -2,14 +2,9 @@ using Armadillo.Testing;
 using Armadillo.Testing.Scenarios;
 
 [assembly: AssemblyWideFixture(typeof(Library))]
-#if XUNIT
-[assembly: ArmadilloTestFramework]
-#elif MSTEST
+#if MSTEST
 [assembly: Parallelize(Scope = ExecutionScope.MethodLevel)]
-#else
-[assembly: ArmadilloTests]
-#endif
-#if NUNIT
+#elif NUNIT
 [assembly: Parallelizable(ParallelScope.Fixtures)]
 #endif
 

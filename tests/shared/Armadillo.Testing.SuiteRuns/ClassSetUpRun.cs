@@ -7,18 +7,19 @@ public sealed class ClassSetUpRun(string project, int seed, params IReadOnlyList
 {
     public override TestPlatform Platform => TestPlatform.VSTest with { Settings = [.. TestPlatform.VSTest.Settings, .. settings] };
 
-    protected override string Filter => "FullyQualifiedName~.SetUps.";
+    protected override string Filter => "FullyQualifiedName~.SetUps.&FullyQualifiedName!~.Level1.";
 
     protected override IReadOnlyDictionary<string, string> Variables { get; } =
         new Dictionary<string, string> { ["SCENARIO_SEED"] = seed.ToString(CultureInfo.InvariantCulture) };
 
-    /// <summary>Checks that each test of a run has found what it finds alone.</summary>
+    /// <summary>Checks that each test of a run has found what it finds alone, and that no teardown has failed.</summary>
     public static void Check(SuiteRun run, string prefix, int testCount)
     {
         ArgumentNullException.ThrowIfNull(run);
         var results = run.Results.Where(result => result.Key.StartsWith(prefix, StringComparison.Ordinal)).ToList();
         Assert.Empty(results.Where(result => result.Value.Outcome != "Passed").Select(result => $"{result.Key}: {result.Value.Message}"));
         Assert.Equal(testCount, results.Count);
+        Assert.DoesNotContain("the teardown finds what the set-up wrote", run.Output, StringComparison.Ordinal);
     }
 
     /// <summary>Runs the classes, and checks their tests and teardowns.</summary>
@@ -28,7 +29,6 @@ public sealed class ClassSetUpRun(string project, int seed, params IReadOnlyList
         {
             await InitializeAsync();
             Check(this, "SetUpOf", testCount);
-            Assert.DoesNotContain("check failed", Output, StringComparison.Ordinal);
             Assert.True(ExitCode == 0, Output);
         }
         finally

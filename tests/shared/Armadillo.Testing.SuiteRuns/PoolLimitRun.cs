@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Armadillo.Testing.SuiteRuns;
 
-/// <summary>Runs one group of five classes from tests/scenarios/Pools/Limits.cs at level 2.</summary>
+/// <summary>Runs one group of five classes from tests/scenarios/Pools/Limits.cs.</summary>
 public sealed class PoolLimitRun(string project, string group, int poolSize, params string[] settings) : SuiteRun(project)
 {
     public override TestPlatform Platform => TestPlatform.VSTest with { Settings = [.. TestPlatform.VSTest.Settings, .. settings] };
@@ -11,7 +11,6 @@ public sealed class PoolLimitRun(string project, string group, int poolSize, par
 
     protected override IReadOnlyDictionary<string, string> Variables { get; } = new Dictionary<string, string>
     {
-        ["ARMADILLO_DEFAULTS"] = "2",
         ["ARMADILLO_TESTS__POOL_SIZE"] = poolSize.ToString(CultureInfo.InvariantCulture),
         ["ARMADILLO_TESTS__RESERVED_MEMORY_PER_INSTANCE"] = "0",
         ["SCENARIO_PARALLEL"] = "yes",

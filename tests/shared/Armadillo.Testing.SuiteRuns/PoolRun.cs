@@ -5,7 +5,6 @@ public sealed class PoolRun(string project) : SuiteRun(project)
 {
     private readonly Dictionary<string, string> _variables = new()
     {
-        ["ARMADILLO_TESTS__POOL_SIZE"] = "8",
         ["ARMADILLO_TESTS__RESERVED_MEMORY_PER_INSTANCE"] = "0",
         ["SCENARIO_PARALLEL"] = "yes",
     };

@@ -13,12 +13,10 @@ public abstract class SharedScenarioTests(SuiteRun run)
     }
 
     [Fact]
-    public void Only_tests_with_leftovers_fail_and_the_message_lists_them()
+    public void Data_is_reset_and_only_a_leftover_that_no_reset_removes_fails_its_test()
     {
-        Assert.Equal(["Failed", "Passed", "Failed", "Passed", "Passed", "Passed", "Failed", "Passed", "Passed"], run.GetOutcomes("Leaving."));
-        Assert.Contains("database orders", run["Leaving.A_leaves_a_database"].Message, StringComparison.Ordinal);
+        Assert.Equal(["Passed", "Passed", "Failed", .. Enumerable.Repeat("Passed", 6)], run.GetOutcomes("Leaving."));
         Assert.Contains("failure point Some::where on single-1", run["Leaving.C_leaves_a_failure_point_set_over_http"].Message, StringComparison.Ordinal);
-        Assert.Contains("collection _system/things, user somebody", run["Leaving.G_leaves_a_collection_and_a_user"].Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,20 +64,10 @@ public abstract class SharedScenarioTests(SuiteRun run)
     }
 
     [Fact]
-    public void Tests_after_a_crash_fail_fast_and_name_its_cause()
-    {
-        Assert.Equal(["Passed", "Failed", "Failed", "Failed"], run.GetOutcomes("Crashing."));
-        foreach (var later in run.GetResults("Crashing.C").Concat(run.GetResults("Crashing.D")))
-        {
-            var line = later.Message.Split('\n').Single(l => l.Contains("became unusable earlier", StringComparison.Ordinal));
-            Assert.Contains("B_waits_while_it_crashes", line, StringComparison.Ordinal);
-            Assert.Contains("killed by SIGKILL", line, StringComparison.Ordinal);
-            Assert.Contains(Assert.Single(run.GetLeftoverDirectories("CrashingServer")), line, StringComparison.Ordinal);
-        }
-    }
+    public void A_crash_fails_only_one_test() => Assert.Equal(["Passed", "Failed", "Passed"], run.GetOutcomes("Crashing."));
 
     [Fact]
-    public void An_unnoticed_crash_fails_the_test_and_the_next_one_can_get_a_fresh_topology()
+    public void An_unnoticed_crash_fails_the_test_and_the_next_one_gets_a_fresh_topology()
     {
         Assert.Equal(["Failed", "Passed"], run.GetOutcomes("CrashingUnnoticed."));
         Assert.Contains("crashed: killed by SIGKILL", run["CrashingUnnoticed.A_passes_its_body"].Message, StringComparison.Ordinal);
@@ -111,22 +99,10 @@ public abstract class SharedScenarioTests(SuiteRun run)
         Assert.Contains("/notes/second", run["WebApplications.B_finds_the_baseline"].Output, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_fixture_is_reset_whether_a_test_asks_for_it_or_not()
-    {
-        Assert.Equal(["Passed", "Passed", "Passed"], run.GetOutcomes("Resetting."));
-        Assert.Contains("slow reset of sleep: its spec has ResetDataDirectory", run["Resetting.A_writes"].Output, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("RouteByParameter")]
-    [InlineData("RouteByStaticField")]
-    [InlineData("RouteByInstanceField")]
-    [InlineData("RouteByDictionary")]
-    [InlineData("RouteByFirstUse")]
-    [InlineData("RouteByEarlierTest")]
     [InlineData("RouteByRequestedReset")]
-    public void Every_route_to_a_fixture_gives_a_test_the_same_lifetime(string route) => CheckRoute(route);
+    public void Every_declaration_of_a_fixture_gives_a_test_the_same_lifetime(string route) => CheckRoute(run, route);
 
     [Fact]
     public void So_do_the_routes_of_the_framework()
@@ -134,7 +110,7 @@ public abstract class SharedScenarioTests(SuiteRun run)
         var hasCollections = run.GetResults("RouteByCollection.").Any();
         string[] routes = hasCollections ? ["RouteByCollection", "RouteByStaticFieldOfFixture"] : ["RouteByAssemblySetUp"];
 
-        Assert.All(routes, CheckRoute);
+        Assert.All(routes, route => CheckRoute(run, route));
     }
 
     [Fact]
@@ -239,14 +215,6 @@ public abstract class SharedScenarioTests(SuiteRun run)
     }
 
     [Fact]
-    public void Fixtures_with_equal_specs_can_share_one_topology()
-    {
-        Assert.All(run.GetOutcomes("SharingAll"), outcome => Assert.Equal("Passed", outcome));
-        Assert.Equal(6, run.GetResults("SharingAll").Count());
-        Assert.Single(run.GetServerProcesses("SharingAll"));
-    }
-
-    [Fact]
     public void The_output_shows_the_server_and_start_time_of_each_topology() =>
         Assert.Matches(@"\[single\] the arangod emulator( \(native\))? was ready after \d+\.\d+ s", run.Output);
 
@@ -257,7 +225,7 @@ public abstract class SharedScenarioTests(SuiteRun run)
         Assert.Empty(SuiteRun.GetCommandLines(run.Root));
     }
 
-    private void CheckRoute(string route)
+    internal static void CheckRoute(SuiteRun run, string route)
     {
         var results = run.GetResults($"{route}.").ToList();
         Assert.True(

@@ -3,6 +3,9 @@ namespace Armadillo.Testing.SuiteRuns;
 /// <summary>One run of a scenario project as a user would run it, and what it reported. A class fixture; derive from it with the project's name.</summary>
 public abstract class SuiteRun(string project, params IReadOnlyList<string> arguments) : IAsyncLifetime
 {
+    /// <summary>Leaves out the scenarios that have a run of their own.</summary>
+    protected const string MainScenarios = "FullyQualifiedName!~Debugged&FullyQualifiedName!~.Pools.&FullyQualifiedName!~.Level1.";
+
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>Contains a root directory for each scenario, named after it.</summary>

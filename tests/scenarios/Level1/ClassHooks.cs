@@ -1,5 +1,5 @@
 #if TUNIT || (TOPOLOGY_TESTS && !NUNIT)
-namespace Armadillo.Testing.Scenarios.SetUps;
+namespace Armadillo.Testing.Scenarios.Level1;
 
 // These frameworks cannot hold other tests back during the set-up of a class, so the classes run one after another.
 public static class Hooked

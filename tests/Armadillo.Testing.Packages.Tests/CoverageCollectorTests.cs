@@ -67,7 +67,7 @@ public sealed class CoverageCollectorTests(Installation installation)
                 <PackageReference Include="Microsoft.NET.Test.Sdk" Version="18.11.0" />
                 <PackageReference Include="xunit" Version="{VersionRange.Of("xunit").Newest}" />
                 <PackageReference Include="xunit.runner.visualstudio" Version="4.0.1" />
-                <Compile Include="{Checkout.Root}/tests/Armadillo.Testing.Tests/RunOnce/*.cs" />
+                <Compile Include="{Checkout.Root}/tests/Armadillo.Testing.Tests/Level1/RunOnce/*.cs" />
                 <Using Include="Xunit" />
               </ItemGroup>
             </Project>

@@ -6,6 +6,11 @@ namespace Armadillo.Testing.Packages.Tests;
 [Collection(nameof(Installation))]
 public sealed class NewProjectTests(Installation installation, NewProjects projects) : IClassFixture<NewProjects>
 {
+    /// <summary>Turns the emulator's debug API off, which a release build of arangod lacks.</summary>
+    private const string WithoutDebugApi = "ARMADILLO_ARANGODB__OPTIONS=emulator.failure-tests=false";
+
+    private const string OneClassAtATime = "xUnit.ParallelizeTestCollections=false";
+
     private static readonly string[] _packagesOfTemplate =
     [
         "Armadillo.Testing", "Armadillo.ArangodEmulator", NewProjects.Containers,
@@ -32,23 +37,31 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     [MatrixData("mstest")]
     [MatrixData("tunit")]
     [Needs("postgres", "redis-server", "python3")]
-    public async Task The_tests_of_the_template_pass_for_every_server(string framework)
+    public async Task The_tests_of_the_template_pass_for_every_server_without_the_debug_API(string framework)
     {
-        var output = await projects[$"With_{framework}"].CheckAsync("dotnet", framework == "tunit" ? "run" : "test", "--no-build");
+        var command = framework == "tunit" ? "run" : "test";
+
+        var output = await projects[$"With_{framework}"].CheckAsync("env", WithoutDebugApi, "dotnet", command, "--no-build");
 
         // ArangoDB has a second test, with a failure point.
         AssertPassed(NewProjects.TemplateServers.Count + 1, output);
     }
 
     [Theory]
-    [InlineData("xunit3", "test", "--filter", "OrderTests")]
-    [InlineData("nunit", "test", "--filter", "OrderTests")]
-    [InlineData("mstest", "test", "--filter", "OrderTests")]
-    [InlineData("tunit", "run", "--treenode-filter", "/*/*/OrderTests/*")]
-    [Needs("postgres")]
-    public async Task A_test_of_the_template_passes_with_every_other_framework(
-        string framework, string command, string option, string filter) =>
-        AssertPassed(1, await projects[$"With_{framework}"].CheckAsync("dotnet", command, "--no-build", option, filter));
+    [InlineData("With_xunit3")]
+    [InlineData("With_nunit")]
+    [InlineData("With_mstest")]
+    [InlineData("Oldest_mstest")]
+    [Needs("redis-server")]
+    public async Task A_test_of_the_template_passes_with_every_other_framework(string project) =>
+        AssertPassed(1, await RunTestsAsync(project, "--filter", "SessionTests"));
+
+    [Theory]
+    [InlineData("With_tunit")]
+    [InlineData("Oldest_tunit")]
+    [Needs("redis-server")]
+    public async Task So_it_does_with_TUnit(string project) =>
+        AssertPassed(1, await projects[project].CheckAsync("dotnet", GetAssembly(project), "--treenode-filter", "/*/*/SessionTests/*"));
 
     [Fact]
     public async Task A_project_of_the_template_accepts_any_local_pack()
@@ -75,23 +88,17 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
         }
     }
 
-    [Theory]
-    [InlineData("With_xunit", "FailurePointTests")]
-    [InlineData("With_nunit", "FailurePointTests")]
-    [InlineData("Readme_xunit", "ConflictTests")]
-    [InlineData("Readme_nunit", "ConflictTests")]
-    public async Task The_first_failure_point_works_without_the_debug_API(string project, string filter) => AssertPassed(
+    [Fact]
+    public async Task The_first_test_of_the_README_passes_on_the_newest_xUnit_without_the_debug_API() => AssertPassed(
         1,
-        await projects[project].CheckAsync(
-            "env", "ARMADILLO_ARANGODB__OPTIONS=emulator.failure-tests=false", "dotnet", "test", "--no-build", "--filter", filter));
+        await projects["Readme_xunit3"].CheckAsync(
+            "env", WithoutDebugApi, "dotnet", "test", "--no-build", "--filter-class", "ConflictTests"));
 
-    [Theory]
-    [InlineData("xunit", "--filter ConflictTests|CrashReportTests|ElectionTests|OrderTests")]
-    [InlineData("xunit3", "--filter-class ConflictTests CrashReportTests ElectionTests OrderTests")]
-    [InlineData("nunit", "--filter ConflictTests|CrashReportTests|ElectionTests|OrderTests")]
+    /// <summary>The README has four tests, LifeCycleTests eleven, and BindingTests one.</summary>
+    [Fact]
     [Needs("postgres")]
-    public async Task The_examples_of_the_README_pass_on_the_newest_version_of_a_framework(string framework, string filter) =>
-        AssertPassed(4, await RunTestsAsync($"Readme_{framework}", filter.Split(' ')));
+    public async Task The_newest_NUnit_runs_the_README_and_has_an_instance_for_each_test_only_where_a_class_needs_that() => AssertPassed(
+        16, await RunTestsAsync("Readme_nunit", "--filter", "ConflictTests|CrashReportTests|ElectionTests|OrderTests|LifeCycle|Binding"));
 
     [Fact]
     public async Task A_run_that_is_redirected_to_a_file_keeps_the_lines_of_the_library()
@@ -99,16 +106,12 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
         // Other users may not be permitted to share the runner's position in the file.
         var redirection = Environment.IsPrivilegedProcess ? ">" : ">>";
 
-        var output = await projects["Readme_xunit"].CheckAsync(
-            "sh", "-c", $"dotnet test --no-build --filter CrashReportTests {redirection} run.log 2>&1; cat run.log");
+        var output = await projects["With_xunit"].CheckAsync(
+            "sh", "-c", $"dotnet test --no-build --filter FailurePointTests {redirection} run.log 2>&1; cat run.log");
 
         Assert.Matches(@"(?m)^\[.+\] the arangod emulator.* was ready after", output);
         AssertPassed(1, output);
     }
-
-    [Fact]
-    public async Task At_level_2_NUnit_has_an_instance_for_each_test_only_where_a_class_needs_and_allows_that() =>
-        AssertPassed(11, await RunTestsAsync("Readme_nunit", "--filter", "LifeCycleTests"));
 
     [Fact]
     public async Task An_unknown_level_fails_the_build()
@@ -119,33 +122,19 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     }
 
     [Fact]
-    public async Task The_newest_NUnit_has_every_member_that_its_adapter_uses() =>
-        AssertPassed(1, await RunTestsAsync("Readme_nunit", "--filter", "BindingTests"));
-
-    [Theory]
-    [InlineData("mstest", "test")]
-    [InlineData("tunit", "run")]
-    [Needs("redis-server")]
-    public async Task A_test_of_the_template_passes_on_the_oldest_version_of_a_framework(string framework, string command) =>
-        AssertPassed(1, await projects[$"Oldest_{framework}"].CheckAsync("dotnet", command, "--no-build"));
-
-    [Theory]
-    [InlineData("OldestDrivers")]
-    [InlineData("NewestDrivers")]
     [Needs("postgres", "mariadbd", "mongod")]
-    public async Task Drivers_work_at_both_ends_of_their_ranges(string project) =>
-        AssertPassed(5, await RunTestsAsync(project, "--", "xUnit.ParallelizeTestCollections=false"));
+    public async Task The_oldest_drivers_work() => AssertPassed(5, await RunTestsAsync("OldestDrivers", "--", OneClassAtATime));
+
+    /// <summary>The tests of the kits have the newest versions of the other drivers.</summary>
+    [Fact]
+    [Needs("mariadbd")]
+    public async Task The_newest_drivers_have_every_member_that_the_kits_use_and_MySqlConnector_works() =>
+        AssertPassed(2, await RunTestsAsync("NewestDrivers", "--filter", "BindingTests|MySqlConnectorTests"));
 
     [Fact]
-    [Needs("mariadbd", "mongod", "rabbitmq-server")]
-    public async Task The_other_kits_work_when_their_packages_are_added() => AssertPassed(3, await RunTestsAsync("KitTests"));
-
-    [Fact]
-    public async Task Chaos_runs_work_when_their_package_is_added() => AssertPassed(1, await RunTestsAsync("ChaosTests"));
-
-    [Fact]
-    [Needs("container-engine")]
-    public async Task Containers_work_when_their_package_is_added() => AssertPassed(2, await RunTestsAsync("ContainerTests"));
+    [Needs("mariadbd", "rabbitmq-server", "container-engine")]
+    public async Task The_other_kits_chaos_runs_and_containers_work_when_their_packages_are_added() =>
+        AssertPassed(6, await RunTestsAsync("OtherPackages", "--", OneClassAtATime));
 
     [Fact]
     [Needs("redis-server", "mongod")]
@@ -186,6 +175,9 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     internal static void AssertPassed(int count, string output) =>
         Assert.True(Regex.IsMatch(output, $@"(Passed|succeeded): +{count}\b"), output);
 
+    private static string GetAssembly(string project) => $"bin/Debug/net10.0/{project}.dll";
+
+    /// <summary>Names the assembly, because with the project, MSBuild would take longer than the tests.</summary>
     private Task<string> RunTestsAsync(string project, params string[] options) =>
-        projects[project].CheckAsync("dotnet", ["test", "--no-build", .. options]);
+        projects[project].CheckAsync("dotnet", ["test", GetAssembly(project), .. options]);
 }

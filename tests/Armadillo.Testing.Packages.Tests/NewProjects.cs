@@ -43,16 +43,13 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
             await CreateAsync($"With_{framework}", ["--framework", framework, .. allServers]);
         }
 
-        await CreateWithReadmeExamplesAsync("xunit");
         await CreateWithNewestXunitAsync();
         await CreateWithNewestNUnitAsync();
         await CreateWithOldestFrameworksAsync();
         await CreateWithDriversAsync("NewestDrivers", range => range.Newest);
         SetPackage(await CreateWithDriversAsync("OldestDrivers", range => range.Oldest), "MongoDB.Driver", TracingMongoDriver);
         await CreateWithOldestDependenciesAsync();
-        await CreateWithUserTestsAsync("KitTests", KitsBeyondTemplate);
-        await CreateWithUserTestsAsync("ChaosTests", Chaos);
-        await CreateWithUserTestsAsync("ContainerTests", Containers, Testcontainers);
+        await CreateWithOtherPackagesAsync();
         await CreateFixtureLibraryAsync();
         await AddExistingCodeAsync();
         await BuildAsync();
@@ -163,8 +160,14 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         return project;
     }
 
-    private async Task CreateWithUserTestsAsync(string file, params IEnumerable<string> packages) =>
-        AddUserTests(await CreateWithoutTestsAsync(file, packages), file);
+    private async Task CreateWithOtherPackagesAsync()
+    {
+        var project = await CreateWithoutTestsAsync("OtherPackages", [.. KitsBeyondTemplate, Chaos, Containers, Testcontainers]);
+        foreach (var file in (string[])["KitTests", "ChaosTests", "ContainerTests"])
+        {
+            AddUserTests(project, file);
+        }
+    }
 
     private async Task<Shell> CreateWithoutTestsAsync(string name, IEnumerable<string> packages)
     {
@@ -190,10 +193,10 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
     private async Task AddExistingCodeAsync()
     {
         const string Frames = "using System.Diagnostics; class Frames { object? Method => new StackFrame(1).GetMethod(); }";
-        await WriteAsync("Readme_xunit", $"// [assembly: ArmadilloTestFramework]\n{Frames}");
-        await WriteAsync("KitTests", "[assembly: CLSCompliant(false), Armadillo.Testing.ArmadilloTestFramework(Services = null)]");
+        await WriteAsync("With_xunit", $"// [assembly: ArmadilloTestFramework]\n{Frames}");
+        await WriteAsync("OtherPackages", "[assembly: CLSCompliant(false), Armadillo.Testing.ArmadilloTestFramework(Services = null)]");
         await WriteAsync("With_tunit", """class Failures { void Stop() => Fail.Test("on purpose"); }""");
-        AddItem(this["ChaosTests"], XElement.Parse("""<AssemblyAttribute Include="Armadillo.Testing.ArmadilloTestFramework" />"""));
+        AddItem(this["NewestDrivers"], XElement.Parse("""<AssemblyAttribute Include="Armadillo.Testing.ArmadilloTestFramework" />"""));
         AddUserTests(this["Readme_nunit"], "LifeCycleTests");
 
         Task WriteAsync(string project, string code) => File.WriteAllTextAsync(Path.Combine(this[project].Directory, "Ann's (1).cs"), code);
@@ -206,6 +209,7 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         await File.WriteAllTextAsync(Path.Combine(solution.Directory, "NewProjects.slnx"), new XElement("Solution", projects).ToString());
 
         // CS0108 means that a new member of a base class collides with a member of the user.
-        await solution.CheckAsync("dotnet", "build", "-maxCpuCount:1", "-p:WarningsAsErrors=CS0108", "-warnAsError:ARMADILLO001");
+        await solution.CheckAsync(
+            "dotnet", "build", "-maxCpuCount:1", "-p:WarningsAsErrors=CS0108", "-warnAsError:ARMADILLO001", "-p:NuGetAudit=false");
     }
 }

@@ -86,8 +86,12 @@ test_all() {
   build_with_servers "$all_projects" Armadillo.Testing.sln true emulator/src/Armadillo.ArangodEmulator
   [ -n "${TEST_MATRIX:-}" ] || speed_up_tests
   say "Running all tests"
+  local untracked=$(list_untracked_files)
   run_tests "$all_projects"
+  list_untracked_files | grep -vxF "$untracked" | sed 's/^/The tests have left this file in the tree: /'
 }
+
+list_untracked_files() { git ls-files --others --exclude-standard 2>/dev/null; }
 
 # The basic tier and --matrix still run the portable assemblies, with their files on the disk.
 speed_up_tests() {

@@ -1,4 +1,5 @@
 using Armadillo.Testing.WebProgram;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
@@ -38,5 +39,10 @@ public sealed class ApplicationFixtureTests
             spec with { Environment = new Dictionary<string, string> { ["DOTNET_ENVIRONMENT"] = "Testing" } };
     }
 
-    private sealed class Plain : ApplicationFixture<Settings>;
+    /// <summary>Writes no core file, which would stay in the application's project folder if temporary files are on another disk.</summary>
+    private sealed class Plain : ApplicationFixture<Settings>
+    {
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<ArmadilloOptions>(options => options.Crashes.MaxCoreBytes = 0);
+    }
 }

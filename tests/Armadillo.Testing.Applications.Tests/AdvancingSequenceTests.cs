@@ -143,7 +143,7 @@ public sealed class AdvancingSequenceTests
         }
 
         protected override void ConfigureFixtureServices(IServiceCollection services) =>
-            services.Configure<TestOptions>(options => options.VerifyReset = Matrix.IsRequested);
+            services.Configure<TestOptions>(options => options.VerifyReset = true);
     }
 
     private sealed class SeededGarden : Garden

@@ -195,7 +195,7 @@ public sealed class ReplicaTests
         protected override PostgresSpec Configure(PostgresSpec spec) => spec with { Replicas = 2 };
 
         protected override void ConfigureServices(IServiceCollection services) =>
-            services.Configure<TestOptions>(static options => options.VerifyReset = Matrix.IsRequested);
+            services.Configure<TestOptions>(static options => options.VerifyReset = true);
     }
 
     [AllowLinkFaults]

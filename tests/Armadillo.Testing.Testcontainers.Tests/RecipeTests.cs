@@ -2,6 +2,7 @@ using Armadillo.Testing.Tests.Baselines;
 using DotNet.Testcontainers.Builders;
 using DotNet.Testcontainers.Networks;
 using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.Extensions.DependencyInjection;
 using Respawn;
 using Testcontainers.PostgreSql;
 
@@ -100,5 +101,10 @@ public sealed class RecipeTests : IAsyncLifetime
 
     private PostgreSqlContainer CreateContainer() => new PostgreSqlBuilder("postgres:17").WithNetwork(_network.Value).Build();
 
-    private sealed class Servers(params ITopologySpec[] servers) : SystemFixture(servers);
+    /// <summary>Writes no core file, which would stay in the application's project folder if temporary files are on another disk.</summary>
+    private sealed class Servers(params ITopologySpec[] servers) : SystemFixture(servers)
+    {
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<ArmadilloOptions>(options => options.Crashes.MaxCoreBytes = 0);
+    }
 }

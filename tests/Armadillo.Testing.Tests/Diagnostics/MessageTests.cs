@@ -14,6 +14,7 @@ public sealed class MessageTests : IAsyncLifetime
     public Task DisposeAsync() => _container.DisposeAsync().AsTask();
 
     [Fact]
+    [Slow]
     public async Task A_start_that_timed_out()
     {
         var late = Shell("late", "echo still thinking; exec sleep 1000") with

@@ -86,6 +86,7 @@ public sealed class BypassTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public Task An_isolation_spares_the_tests_and_holds_an_instance_that_uses_their_port() => _series.RunAsync(async () =>
     {
         await TellAsync(Echo.ClientEndpoint!.Port);

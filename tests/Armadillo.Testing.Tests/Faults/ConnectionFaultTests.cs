@@ -89,6 +89,7 @@ public sealed class ConnectionFaultTests : IAsyncLifetime
     });
 
     [Fact]
+    [Slow]
     public Task The_same_seed_selects_the_same_share() => _series.RunAsync(async () =>
     {
         var (first, again, other) = (await ConnectOftenAsync(7), await ConnectOftenAsync(7), await ConnectOftenAsync(8));

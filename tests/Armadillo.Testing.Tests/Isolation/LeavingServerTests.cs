@@ -9,6 +9,7 @@ public sealed class LeavingServerTests
     [Theory]
     [InlineData(0, false)]
     [InlineData(3, true)]
+    [Slow]
     public async Task Only_its_failure_is_a_crash(int exitCode, bool isCrash)
     {
         var root = Directory.CreateTempSubdirectory("armadillo-leaving-").FullName;

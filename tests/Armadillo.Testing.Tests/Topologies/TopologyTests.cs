@@ -103,6 +103,7 @@ public sealed class TopologyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_start_timeout_is_explained_and_leaves_no_process_running()
     {
         var late = Shell("late", "echo still thinking; sleep 1000") with

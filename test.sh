@@ -162,8 +162,8 @@ build_with_servers() {
   say "Installing the servers, and building the tests that use them"
   begin_installation
   begin_downloads "$projects" "$with_other_versions"
-  # The native compiler needs a C compiler, which the installation may bring.
-  command -v gcc >/dev/null || command -v clang >/dev/null || await_installation
+  # The native compiler needs the linker and the C library that the package g++ brings.
+  command -v g++ >/dev/null || await_installation
   build_native src/Armadillo.Testing.Guardian $native_emulator || fail "The build failed."
   await_installation
   begin_engine $projects

@@ -114,7 +114,6 @@ public sealed class MartenProcessTests(MartenProcess shop)
 public sealed class HangfireHostTests(HangfireHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<HangfireHost>;
 
-[MatrixOnly(nameof(EfCoreProcessTests))]
 public sealed class HangfireProcessTests(HangfireProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<HangfireProcess>;
 

@@ -115,7 +115,6 @@ public sealed class RowUndoTests(ITestOutputHelper log)
 
     [Fact]
     [Needs("mysql")]
-    [MatrixOnly(nameof(Only_changed_rows_are_written))]
     public async Task Only_changed_rows_are_written_on_MySQL()
     {
         await using var tests = new TestSeries<Seeded>(() => new Seeded(new MariaDbSpec { Executable = Prerequisites.MySqlServer }));

@@ -36,7 +36,7 @@ public sealed class ReplicaTests
 
     private static readonly TimeSpan _shortTimeout = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>With <c>--matrix</c>, <c>VerifyReset</c> also compares all three servers with their dumps after each test.</summary>
+    /// <summary><c>VerifyReset</c> also compares all three servers with their dumps after each test.</summary>
     [Fact]
     public async Task Every_test_finds_the_same_roles_and_data()
     {

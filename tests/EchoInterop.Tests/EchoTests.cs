@@ -11,7 +11,6 @@ public sealed class EchoTests
 
     [Fact]
     [Needs("container-engine")]
-    [MatrixOnly(nameof(All_echoes_are_equal_between_processes))]
     public Task All_echoes_are_equal_between_containers() => RunAsync("--containers");
 
     private static async Task RunAsync(params string[] arguments)

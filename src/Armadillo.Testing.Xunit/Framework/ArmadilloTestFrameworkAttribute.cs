@@ -34,7 +34,11 @@ public sealed class ArmadilloTestFrameworkAttribute : BeforeAfterTestAttribute, 
 
     /// <summary>Counts the attempts of a test. A runner that retries withholds its messages, but still calls this.</summary>
     /// <param name="methodUnderTest">The method of the test.</param>
-    public override void Before(MethodInfo methodUnderTest) => TestScope.CountAttempt();
+    public override void Before(MethodInfo methodUnderTest) => AnnouncedRows.BeginAttempt();
+
+    /// <summary>Notes that an attempt has ended.</summary>
+    /// <param name="methodUnderTest">The test method.</param>
+    public override void After(MethodInfo methodUnderTest) => AnnouncedRows.EndAttempt();
 }
 
 /// <summary>Returns the test framework for the assembly attribute. xUnit creates it by name.</summary>

@@ -11,7 +11,7 @@ internal sealed class ScopingMessageBus(
     : IMessageBus
 {
     private readonly Lock _lock = new();
-    private readonly AnnouncedRows _rows = new(testCase.DisplayName, testCase.Inner.GetType());
+    private readonly AnnouncedRows _rows = new AnnouncedRows(testCase.DisplayName, testCase.Inner.GetType()).Enter();
     private (TestScope Scope, XunitTestRun Run, DeferringMessageBus Bus)? _current;
 
     /// <summary>The constructor arguments. The runners of all tests hold this array, so each scope writes its own into it.</summary>

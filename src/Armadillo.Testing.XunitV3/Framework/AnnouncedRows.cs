@@ -11,15 +11,37 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
 {
     private const string Remedy = "Use [Theory], or rows that xUnit can serialize.";
 
+    private static readonly AsyncLocal<AnnouncedRows?> _current = new();
+
     private int _count;
     private int _runningCount;
+    private int _openAttemptCount;
     private bool _usesServers;
     private bool _hasSeenAttempt;
+    private bool _hasRepeated;
     private bool _hasRepeatedWithoutReset;
     private bool _hasWarned;
 
     /// <summary>Whether a test was announced while the current one was running.</summary>
     private bool _hasOverlap;
+
+    /// <summary>Whether the last test was announced after its attempt had begun, but before that had ended.</summary>
+    private bool _isLastAnnouncedInAttempt;
+
+    /// <summary>The same for the test of the current scope, which ends only after the next announcement.</summary>
+    private bool _isScopeAnnouncedInAttempt;
+
+    /// <summary>Notes that xUnit is about to call a test method.</summary>
+    public static void BeginAttempt()
+    {
+        TestScope.CountAttempt();
+        _current.Value?.AddOpenAttempts(1);
+    }
+
+    public static void EndAttempt() => _current.Value?.AddOpenAttempts(-1);
+
+    /// <summary>Makes the attempts of everything that the caller goes on to call count for this test case.</summary>
+    public AnnouncedRows Enter() => _current.Value = this;
 
     /// <summary>Notes that a test has been announced.</summary>
     /// <returns>Whether it follows another that has finished, so that it needs a new scope and can get one.</returns>
@@ -29,6 +51,7 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
         _count++;
         _runningCount++;
         _hasOverlap |= isAnotherRunning;
+        _isLastAnnouncedInAttempt = Volatile.Read(ref _openAttemptCount) > 0;
         return _count > 1 && !isAnotherRunning;
     }
 
@@ -37,11 +60,13 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
     /// <summary>Ends the scope of a test, and returns what fails the test besides its own failure.</summary>
     public async Task<List<Exception>> EndScopeAsync(TestScope scope, TestOutcome outcome, Exception? failure, Action<string> writeOutput)
     {
-        var hasResultWithoutAttempt = _count > 1 && scope.AttemptCount == 0 && outcome != TestOutcome.Skipped;
-        var hasSharedScope = _hasOverlap || (hasResultWithoutAttempt && _hasRepeatedWithoutReset);
+        var hasRunElsewhere = _count > 1 && scope.AttemptCount == 0 && !_isScopeAnnouncedInAttempt && outcome != TestOutcome.Skipped;
+        var hasSharedScope = _hasOverlap || (hasRunElsewhere && _hasRepeatedWithoutReset);
+        _isScopeAnnouncedInAttempt = _isLastAnnouncedInAttempt;
         _hasOverlap = false;
         _usesServers |= scope.UsesServers;
         _hasSeenAttempt |= scope.AttemptCount > 0;
+        _hasRepeated |= scope.AttemptCount > 1;
         _hasRepeatedWithoutReset |= scope.HasRepeatedWithoutReset;
 
         List<Exception> problems = [.. await scope.EndAsync(failure is null ? outcome : TestOutcome.Failed, failure).ConfigureAwait(false)];
@@ -56,14 +81,25 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
                 $"The rows of {displayName} ran without a reset between them, because {testCaseType.Name} does not "
                 + $"announce them one by one. {Remedy}"));
         }
-        else if (hasResultWithoutAttempt && outcome == TestOutcome.Passed && !_hasSeenAttempt && !_hasWarned)
+        else if (hasRunElsewhere && outcome == TestOutcome.Passed && !_hasWarned && DescribeDoubt() is { } doubt)
         {
             _hasWarned = true;
-            writeOutput(
-                $"warning: the rows of {displayName} may have run without a reset between them. {testCaseType.Name} does not call "
-                + $"xUnit's BeforeAfterTestAttribute, so the library cannot see when a row runs. {Remedy}");
+            writeOutput($"warning: the rows of {displayName} may have run without a reset between them. {doubt} {Remedy}");
         }
 
         return problems;
+    }
+
+    private void AddOpenAttempts(int count) => Interlocked.Add(ref _openAttemptCount, count);
+
+    /// <summary>Returns why the attempts prove neither that the rows were separated, nor that they were not; null if they do.</summary>
+    private string? DescribeDoubt()
+    {
+        if (!_hasSeenAttempt)
+        {
+            return $"{testCaseType.Name} does not call xUnit's BeforeAfterTestAttribute, so the library cannot see when a row runs.";
+        }
+
+        return _hasRepeated ? $"{testCaseType.Name} does not announce them one by one, so only ResetAsync separates them." : null;
     }
 }

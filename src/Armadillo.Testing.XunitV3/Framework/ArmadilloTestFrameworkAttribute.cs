@@ -36,11 +36,9 @@ public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkA
     public Type? Services { get; set; }
 
     /// <summary>Counts the attempts of a test. A runner that retries withholds its messages, but still calls this.</summary>
-    void IBeforeAfterTestAttribute.Before(MethodInfo methodUnderTest, IXunitTest test) => TestScope.CountAttempt();
+    void IBeforeAfterTestAttribute.Before(MethodInfo methodUnderTest, IXunitTest test) => AnnouncedRows.BeginAttempt();
 
-    void IBeforeAfterTestAttribute.After(MethodInfo methodUnderTest, IXunitTest test)
-    {
-    }
+    void IBeforeAfterTestAttribute.After(MethodInfo methodUnderTest, IXunitTest test) => AnnouncedRows.EndAttempt();
 
     Type ITestFrameworkAttribute.FrameworkType
     {

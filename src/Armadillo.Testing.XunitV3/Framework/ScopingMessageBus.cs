@@ -9,7 +9,7 @@ namespace Armadillo.Testing.XunitV3.Framework;
 internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run, TestCaseRunArguments arguments) : IMessageBus
 {
     private readonly Lock _lock = new();
-    private readonly AnnouncedRows _rows = new(testCase.TestCaseDisplayName, testCase.GetType());
+    private readonly AnnouncedRows _rows = new AnnouncedRows(testCase.TestCaseDisplayName, testCase.GetType()).Enter();
 
     /// <summary>Null also for a test whose scope could not begin.</summary>
     private (TestScope Scope, DeferringMessageBus Bus)? _current;

@@ -75,6 +75,27 @@ public sealed class WithoutResetTests
     }
 
     [Fact]
+    public async Task A_leftover_database_and_a_leftover_user_fail_their_test_and_are_removed()
+    {
+        await using var tests = new TestSeries<OneServer>(() => new());
+
+        var (_, problems) = await tests.TryRunAsync(
+            async () =>
+            {
+                await tests.Fixture.Server.SendAsync(HttpMethod.Post, "/_api/database", new JsonObject { ["name"] = "orders" });
+                await tests.Fixture.Server.SendAsync(HttpMethod.Post, "/_api/user", new JsonObject { ["user"] = "somebody" });
+            },
+            [tests.Fixture]);
+
+        Assert.Equal(["database orders", "user somebody"], Assert.IsType<TestLeftoversException>(Assert.Single(problems)).Leftovers);
+        await tests.RunAsync(async () =>
+        {
+            Assert.Equal("""["_system"]""", (await tests.Fixture.Server.GetAsync("/_api/database"))["result"]!.ToJsonString());
+            Assert.Equal(404, (await tests.Fixture.Server.SendAsync(HttpMethod.Get, "/_api/user/somebody")).Status);
+        });
+    }
+
+    [Fact]
     public async Task The_user_of_a_fresh_database_cannot_list_the_databases()
     {
         await using var tests = new TestSeries<OneServer>(() => new());

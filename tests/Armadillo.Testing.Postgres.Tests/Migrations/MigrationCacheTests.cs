@@ -31,6 +31,19 @@ public sealed class MigrationCacheTests : ServerTestBase
     }
 
     [Fact]
+    public async Task A_script_whose_inputs_cannot_be_followed_runs_at_every_start()
+    {
+        var script = await WriteFileAsync("pets.sql", "CREATE TABLE pets (name text);\n\\copy pets from program 'cat pets.csv'\n");
+        foreach (var pet in new[] { "cat", "armadillo" })
+        {
+            await WriteFileAsync("pets.csv", pet + "\n");
+            await using var server = await StartAsync(await CreateCachedSpecAsync(Migration.FromFile(script)));
+            await using var database = await server.CreateDatabaseAsync();
+            Assert.Equal(pet, await database.ExecuteScalarAsync<string>("SELECT name FROM pets"));
+        }
+    }
+
+    [Fact]
     public void Code_is_cached_by_what_it_has_captured_at_the_start()
     {
         var seed = new Seed(10);

@@ -37,6 +37,15 @@ public sealed class ScopedScenarioTests(ScopedRun run) : SharedScenarioTests(run
     }
 
     [Fact]
+    public void Such_rows_get_one_warning_instead_if_one_of_them_asks_for_a_reset()
+    {
+        var rows = _run.GetResults("ForeignTheories.PartlyReset").ToList();
+
+        Assert.Equal(["Passed", "Passed"], rows.Select(row => row.Outcome));
+        Assert.Single(rows, row => row.Output.Contains("only ResetAsync separates them", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_crash_ends_a_test_that_waits_for_something_else() =>
         Assert.Contains("crashed: killed by SIGKILL", _run["Ending.A_crash_ends_a_test_whose_body_never_ends"].Message, StringComparison.Ordinal);
 

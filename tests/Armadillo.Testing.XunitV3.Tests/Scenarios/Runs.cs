@@ -44,7 +44,6 @@ public sealed class DebuggedTests(DebuggedRun run) : IClassFixture<DebuggedRun>
 
 public sealed class Xunit3Level1Run() : Level1Run("Armadillo.Testing.XunitV3.ScopedScenarios");
 
-[MatrixOnly("Armadillo.Testing.Xunit.Tests.Scenarios.Level1Tests")]
 public sealed class Level1Tests(Xunit3Level1Run run) : Level1ScenarioTests(run), IClassFixture<Xunit3Level1Run>
 {
     private readonly Xunit3Level1Run _run = run;

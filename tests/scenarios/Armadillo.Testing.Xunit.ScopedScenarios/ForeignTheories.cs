@@ -31,6 +31,11 @@ public sealed class ForeignTheories(ForeignTheoryServer fixture, IFailurePoints 
     [InlineData("/_api/version")]
     [InlineData("/_api/version?details=true")]
     public async Task Buffered(string path) => await fixture.Server.GetAsync(path);
+
+    [ForeignTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task PartlyReset(bool resets) => await (resets ? fixture.ResetAsync() : Task.CompletedTask);
 }
 
 [AttributeUsage(AttributeTargets.Method)]
@@ -44,7 +49,7 @@ public sealed class ForeignTheoryDiscoverer(IMessageSink diagnostics) : IXunitTe
         [new ForeignTheoryTestCase(diagnostics, testMethod)];
 }
 
-/// <summary>Reports the rows of the method <c>Buffered</c> only when all have run, and without their durations.</summary>
+/// <summary>Except for the method <c>Announced</c>, reports the rows only when all have run, and without their durations.</summary>
 public sealed class ForeignTheoryTestCase : XunitTheoryTestCase
 {
     [Obsolete("For the deserializer.")]
@@ -65,7 +70,7 @@ public sealed class ForeignTheoryTestCase : XunitTheoryTestCase
         CancellationTokenSource cancellationTokenSource)
     {
         using var buffer = new Buffer();
-        var bus = Method.Name == nameof(ForeignTheories.Buffered) ? buffer : messageBus;
+        var bus = Method.Name == nameof(ForeignTheories.Announced) ? messageBus : buffer;
         var summary = await base.RunAsync(diagnosticMessageSink, bus, constructorArguments, aggregator, cancellationTokenSource);
         buffer.Messages.ForEach(message => messageBus.QueueMessage(message));
         return summary;

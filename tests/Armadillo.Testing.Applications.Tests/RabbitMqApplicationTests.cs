@@ -5,9 +5,11 @@ using RabbitMQ.Client;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-/// <summary>One series for all tests that need a broker, because that takes seconds to start.</summary>
-[CollectionDefinition(nameof(SharedBroker))]
-public sealed class SharedBroker : IAsyncLifetime, ICollectionFixture<SharedBroker>
+/// <summary>
+/// One series for the tests of a class, because a broker takes seconds to start. Classes do not share it: a host that has the broker's
+/// address counts as its application, for which the reset keeps new queues.
+/// </summary>
+public sealed class SharedBroker : IAsyncLifetime
 {
     /// <summary>The value for <c>ExistingServer</c>.</summary>
     public string Address
@@ -30,8 +32,7 @@ public sealed class SharedBroker : IAsyncLifetime, ICollectionFixture<SharedBrok
     public async Task DisposeAsync() => await Tests.DisposeAsync();
 }
 
-[Collection(nameof(SharedBroker))]
-public sealed class RabbitMqApplicationTests(SharedBroker shared)
+public sealed class RabbitMqApplicationTests(SharedBroker shared) : IClassFixture<SharedBroker>
 {
     private readonly TestSeries<TestSystem> _tests = shared.Tests;
 

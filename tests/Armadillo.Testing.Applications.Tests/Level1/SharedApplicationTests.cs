@@ -5,8 +5,7 @@ using static Armadillo.Testing.Applications.Tests.RabbitMqApplicationTests;
 
 namespace Armadillo.Testing.Applications.Tests.Level1;
 
-[Collection(nameof(SharedBroker))]
-public sealed class SharedApplicationTests(SharedBroker shared)
+public sealed class SharedApplicationTests(SharedBroker shared) : IClassFixture<SharedBroker>
 {
     [Fact]
     public async Task An_application_that_a_test_starts_and_stores_in_a_field_keeps_what_it_declares_at_first_use()

@@ -142,13 +142,18 @@ public sealed class ForeignFilesTests : IAsyncLifetime
         var before = ListForeign();
         await using var topology = await _container.Starter.StartAsync(Shells.Topology(Shells.Shell("server", "exec sleep 1000")));
         var server = topology.Instances[0];
+        var snapshot = new DataDirectorySnapshot(server, Path.Combine(topology.Workspace.Directory, "snapshot"));
+        await snapshot.SaveAsync([], CancellationToken.None);
         Directory.Delete(server.Directories.Data);
         Directory.CreateSymbolicLink(server.Directories.Data, folder);
-        var snapshot = new DataDirectorySnapshot(server, Path.Combine(topology.Workspace.Directory, "snapshot"));
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => snapshot.RestartEmptyAsync(CancellationToken.None));
+        Exception[] refusals =
+        [
+            await Assert.ThrowsAsync<InvalidOperationException>(() => snapshot.RestoreAsync(CancellationToken.None)),
+            await Assert.ThrowsAsync<InvalidOperationException>(() => snapshot.RestartEmptyAsync(CancellationToken.None)),
+        ];
 
-        Assert.Contains($"it is a symbolic link to '{folder}'", refusal.Message, StringComparison.Ordinal);
+        Assert.All(refusals, refusal => Assert.Contains($"it is a symbolic link to '{folder}'", refusal.Message, StringComparison.Ordinal));
         Assert.Equal(before, ListForeign());
     }
 

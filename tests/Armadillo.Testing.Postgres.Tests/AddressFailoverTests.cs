@@ -122,6 +122,7 @@ public sealed class AddressFailoverTests
     [AllowLinkFaults]
     private sealed class Cluster() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE orders (id int)"))
     {
-        protected override PostgresSpec Configure(PostgresSpec spec) => spec with { Replicas = 1, PgBouncer = true };
+        protected override PostgresSpec Configure(PostgresSpec spec) =>
+            spec with { Replicas = 1, PgBouncer = true, CacheMigrations = false };
     }
 }

@@ -9,7 +9,7 @@ namespace Armadillo.Testing.Postgres.Tests;
 
 /// <summary>A failed test reads little of a large seed, and its rows are right whatever the tests before it have done.</summary>
 [Slow]
-public sealed class FailedTestCostTests
+public sealed class FailedTestCostTests : IClassFixture<SharedSeries<FailedTestCostTests.Shop>>
 {
     private static readonly (string Sql, string Shown)[] _changes =
     [
@@ -26,40 +26,42 @@ public sealed class FailedTestCostTests
         ("DELETE FROM products WHERE id = 2999", "1 row of .*removed products  id=2999"),
     ];
 
-    public FailedTestCostTests() => ResourceOwner.ForSetUp().Enter();
+    private readonly TestSeries<Shop> _tests;
+
+    public FailedTestCostTests(SharedSeries<Shop> series)
+    {
+        ResourceOwner.ForSetUp().Enter();
+        _tests = series.Tests;
+    }
 
     [Fact]
     public async Task Each_failure_shows_its_own_rows()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
-
         foreach (var (sql, shown) in _changes)
         {
-            Assert.Matches($"(?s){shown}", await tests.RunFailingAsync<TestDatabase>(database => database.ExecuteAsync(sql)));
-            Assert.Matches($"(?s){shown}", await FailAsync(tests, sql));
+            Assert.Matches($"(?s){shown}", await _tests.RunFailingAsync<TestDatabase>(database => database.ExecuteAsync(sql)));
+            Assert.Matches($"(?s){shown}", await FailAsync(sql));
         }
     }
 
     [Fact]
     public async Task A_table_that_the_test_has_not_written_is_not_read()
     {
-        await using var tests = await Series.StartAsync(() => new Shop());
-        await using var source = NpgsqlDataSource.Create($"{tests.Fixture.ConnectionString};Pooling=false");
+        await _tests.RunAsync(() => { });
+        await using var source = NpgsqlDataSource.Create($"{_tests.Fixture.ConnectionString};Pooling=false");
         await using var holder = await source.OpenConnectionAsync();
-        await tests.RunAsync(() => { });
         await using var takeLock = new NpgsqlCommand("BEGIN; LOCK TABLE products", holder);
         await takeLock.ExecuteNonQueryAsync();
 
-        Assert.Contains("towns (2 removed)", await FailAsync(tests, "DELETE FROM towns"), StringComparison.Ordinal);
+        Assert.Contains("towns (2 removed)", await FailAsync("DELETE FROM towns"), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Nothing_of_the_database_of_a_failed_test_stays_in_the_driver()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
         var address = new NpgsqlConnectionStringBuilder();
 
-        await tests.RunFailingAsync<TestDatabase>(database => Task.FromResult(address.ConnectionString = database.ConnectionString));
+        await _tests.RunFailingAsync<TestDatabase>(database => Task.FromResult(address.ConnectionString = database.ConnectionString));
 
         var pools = (IDictionary)typeof(NpgsqlConnection).Assembly.GetType("Npgsql.PoolManager")!
             .GetProperty("Pools", BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null)!;
@@ -67,15 +69,15 @@ public sealed class FailedTestCostTests
         Assert.DoesNotContain(kept, pool => pool.Port == address.Port && pool.Database == address.Database);
     }
 
-    private static Task<string> FailAsync(TestSeries<Shop> tests, string sql) => tests.RunFailingAsync(async () =>
+    private Task<string> FailAsync(string sql) => _tests.RunFailingAsync(async () =>
     {
-        await using var source = NpgsqlDataSource.Create(tests.Fixture.ConnectionString);
+        await using var source = NpgsqlDataSource.Create(_tests.Fixture.ConnectionString);
         await using var command = source.CreateCommand(sql);
         await command.ExecuteNonQueryAsync();
         Assert.Fail("on purpose");
     });
 
-    private sealed class Shop() : PostgresFixture(SqlMigration.FromSql("""
+    public sealed class Shop() : PostgresFixture(SqlMigration.FromSql("""
         CREATE TYPE size AS ENUM ('small');
         CREATE TABLE products (id int PRIMARY KEY, stock int, size size);
         INSERT INTO products SELECT n, 10, 'small' FROM generate_series(1, 3000) n;
@@ -83,6 +85,8 @@ public sealed class FailedTestCostTests
         CREATE UNLOGGED TABLE cache (n int)
         """))
     {
+        protected override PostgresSpec Configure(PostgresSpec spec) => spec with { CacheMigrations = false };
+
         protected override void ConfigureServices(IServiceCollection services) =>
             services.Configure<TestOptions>(options => options.FailureBundles = false);
     }

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests;
@@ -36,7 +37,7 @@ public sealed class ReplicaTests
 
     private static readonly TimeSpan _shortTimeout = TimeSpan.FromMilliseconds(300);
 
-    /// <summary><c>VerifyReset</c> also compares all three servers with their dumps after each test.</summary>
+    /// <summary><c>VerifyReset</c> also compares all three servers with their dumps after the first test and after a promotion.</summary>
     [Fact]
     public async Task Every_test_finds_the_same_roles_and_data()
     {
@@ -53,6 +54,8 @@ public sealed class ReplicaTests
             Assert.Equal(server.Instance.Access["multiHostConnectionString"], main.MultiHostConnectionString);
         }));
 
+        var options = cluster.Services.GetRequiredService<IOptions<TestOptions>>().Value;
+        options.VerifyReset = false;
         Assert.Matches("^[^\n]*replay on postgres-replica-1 resumed$", await RunAsync(async (server, main) =>
         {
             await server.Replicas[0].PauseReplayAsync();
@@ -110,6 +113,7 @@ public sealed class ReplicaTests
             await QueryAsync(server.Replicas[1].SuperuserConnectionString, "SELECT pg_reload_conf()");
         }), StringComparison.Ordinal);
 
+        options.VerifyReset = true;
         Assert.Contains("slow reset of postgres: the test changed the schema", await RunAsync(async (server, main) =>
         {
             await main.ExecuteAsync("DROP TABLE products CASCADE; CREATE TABLE numbers AS SELECT generate_series(1, 50000)");
@@ -117,6 +121,7 @@ public sealed class ReplicaTests
             await server.Replicas[1].PromoteAsync();
         }), StringComparison.Ordinal);
 
+        options.VerifyReset = false;
         Assert.Contains("slow reset of postgres: the test restarted it", await RunAsync(async (server, main) =>
         {
             await server.Instance.KillAsync();

@@ -73,7 +73,8 @@ public sealed class SharedDataTests
     private static async Task EndAsync(TestScope scope) => Assert.Empty(await scope.EndAsync(TestOutcome.Passed, null));
 
     [ObserveConnections]
-    private sealed class Till() : SystemFixture(new PostgresSpec { Name = "db", Migrations = [Migration.FromSql(Schema)] })
+    private sealed class Till() : SystemFixture(
+        new PostgresSpec { Name = "db", Migrations = [Migration.FromSql(Schema)], CacheMigrations = false })
     {
         public override bool TestsShareData => true;
     }

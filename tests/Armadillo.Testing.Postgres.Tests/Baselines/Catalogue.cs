@@ -51,7 +51,7 @@ public class Catalogue : SystemFixture
         SELECT lo_from_bytea(4711, 'large');
         """;
 
-    /// <summary>Each changes only catalogs of the main database, so they all take the same route, and one reset can undo them.</summary>
+    /// <summary>Each changes only catalogs, whose checksums decide on the slow path, so one reset can undo them all.</summary>
     private static readonly string[] _definitions =
     [
         "CREATE ACCESS METHOD a# TYPE TABLE HANDLER heap_tableam_handler",
@@ -88,6 +88,50 @@ public class Catalogue : SystemFixture
         "ALTER TYPE mood ADD VALUE 'm#'",
         "CREATE USER MAPPING FOR reader SERVER files",
         "CREATE OR REPLACE VIEW names AS SELECT name || '#' AS name FROM authors",
+        "ALTER ROLE reader PASSWORD 'p#'",
+        "GRANT pg_monitor TO reader",
+        "GRANT SET ON PARAMETER log_statement TO reader",
+        "CREATE SUBSCRIPTION s# CONNECTION 'host=127.0.0.1' PUBLICATION p WITH (connect = false)",
+        "SET allow_in_place_tablespaces = on\n\nCREATE TABLESPACE t# LOCATION ''",
+        "CREATE INDEX ON books (author)",
+        "REVOKE EXECUTE ON FUNCTION pg_catalog.pi() FROM PUBLIC",
+        "ALTER SEQUENCE tickets INCREMENT 2",
+        "ALTER TABLE events DETACH PARTITION events_new",
+        "COMMENT ON TABLE books IS '#'",
+        "ALTER TABLE authors DROP COLUMN name CASCADE",
+    ];
+
+    /// <summary>The changes of a group write different tables and sequences, so none can hide that the reset misses another.</summary>
+    private static readonly StateChange<PostgresServer>[][] _rowChanges =
+    [
+        [
+            Fast("INSERT INTO authors (name) VALUES ('Woolf #')"),
+            Fast("UPDATE books SET text = text || '#'"),
+            Fast("MERGE INTO parent USING (VALUES (#)) new (n) ON false WHEN NOT MATCHED THEN INSERT VALUES (new.n)"),
+            Fast("""UPDATE "odd ""name"";" SET number = #"""),
+            Fast("INSERT INTO events VALUES ('2024-02-29')"),
+        ],
+        [
+            Fast("DELETE FROM authors WHERE id = 1"),
+            Fast("INSERT INTO no_columns DEFAULT VALUES; UPDATE child SET n = #"),
+            Fast("INSERT INTO public.notes VALUES ('#')", "postgres"),
+        ],
+        [
+            Fast("INSERT INTO authors OVERRIDING SYSTEM VALUE VALUES (2, 'Blair') ON CONFLICT (id) DO UPDATE SET name = 'Blair #'"),
+            Fast("BEGIN; SAVEPOINT a; INSERT INTO parent VALUES (#); RELEASE a; COMMIT"),
+            Fast("ALTER SEQUENCE tickets RESTART WITH #"),
+            Fast("DELETE FROM authors", "second_db"),
+        ],
+        [
+            Fast("TRUNCATE authors, books, sessions RESTART IDENTITY"),
+            Fast("BEGIN; TRUNCATE parent; COPY parent FROM PROGRAM 'echo #'; COMMIT"),
+        ],
+        [Fast("CREATE TEMPORARY TABLE scratch (id serial PRIMARY KEY, text text); INSERT INTO parent VALUES (#)")],
+
+        // These commit no logged row, so another write would hide a reset that takes the database for unchanged.
+        [Fast("INSERT INTO sessions DEFAULT VALUES")],
+        [Fast("BEGIN; INSERT INTO authors (name) VALUES ('rolled back'); ROLLBACK")],
+        [Fast("SELECT nextval('tickets')"), Fast("SELECT setval('books_id_seq', #)")],
     ];
 
     public Catalogue()
@@ -100,6 +144,7 @@ public class Catalogue : SystemFixture
         {
             Name = "db",
             Migrations = [Migration.FromSql(Schema)],
+            CacheMigrations = false,
             Settings = new Dictionary<string, string>
             {
                 ["synchronous_commit"] = "off",
@@ -110,31 +155,13 @@ public class Catalogue : SystemFixture
     {
     }
 
-    /// <summary>In each statement, <c>#</c> stands for a random number. A longer run gives each definition a reset of its own.</summary>
+    /// <summary>In each statement, <c>#</c> stands for a random number. A longer run gives each change a reset of its own.</summary>
     public static IReadOnlyList<StateChange<PostgresServer>> Changes { get; } =
     [
-        Fast("INSERT INTO authors (name) VALUES ('Woolf #')"),
-        Fast("UPDATE books SET text = text || '#'"),
-        Fast("DELETE FROM authors WHERE id = 1"),
-        Fast("INSERT INTO authors OVERRIDING SYSTEM VALUE VALUES (2, 'Blair') ON CONFLICT (id) DO UPDATE SET name = 'Blair #'"),
-        Fast("MERGE INTO parent USING (VALUES (#)) new (n) ON false WHEN NOT MATCHED THEN INSERT VALUES (new.n)"),
-        Fast("""UPDATE "odd ""name"";" SET number = #"""),
-        Fast("INSERT INTO no_columns DEFAULT VALUES; UPDATE child SET n = #"),
-        Fast("INSERT INTO events VALUES ('2024-02-29')"),
-        Fast("INSERT INTO sessions DEFAULT VALUES"),
-        Fast("TRUNCATE authors, books, sessions RESTART IDENTITY"),
-        Fast("BEGIN; TRUNCATE parent; COPY parent FROM PROGRAM 'echo #'; COMMIT"),
-        Fast("BEGIN; SAVEPOINT a; INSERT INTO parent VALUES (#); RELEASE a; COMMIT"),
-        Fast("BEGIN; INSERT INTO authors (name) VALUES ('rolled back'); ROLLBACK"),
-        Fast("SELECT nextval('tickets')"),
-        Fast("SELECT setval('books_id_seq', #)"),
-        Fast("ALTER SEQUENCE tickets RESTART WITH #"),
+        .. _rowChanges.SelectMany(Combine),
         Fast("SELECT nextval('blocks')") with { MayLeaveNoTrace = true },
-        Fast("CREATE TEMPORARY TABLE scratch (id serial PRIMARY KEY, text text); INSERT INTO parent VALUES (#)"),
-        Fast("CREATE TABLE passing (id serial PRIMARY KEY); DROP TABLE passing; ANALYZE") with { MayLeaveNoTrace = true },
-        Fast("VACUUM FULL parent") with { MayLeaveNoTrace = true },
-        Fast("INSERT INTO public.notes VALUES ('#')", "postgres"),
-        Fast("DELETE FROM authors", "second_db"),
+        Fast("CREATE TABLE passing (id serial PRIMARY KEY); DROP TABLE passing; ANALYZE\n\nVACUUM FULL parent")
+            with { MayLeaveNoTrace = true },
         new("a test database", static (server, _, token) => server.CreateDatabaseAsync(token)) { IsFast = true, MayLeaveNoTrace = true },
         new("an instance", static (server, random, token) => server.Instances.CreateAsync($"i{random.Next()}", token)) { IsFast = true },
         new("a deleted instance", static (server, _, token) => server.Instances.All[0].DeleteAsync(token)),
@@ -144,19 +171,8 @@ public class Catalogue : SystemFixture
         Slow("CREATE DATABASE d#"),
         Slow("DROP DATABASE test_1 WITH (FORCE)", "postgres"),
         Slow("ALTER DATABASE test_1 SET work_mem = '7MB'"),
-        Slow("CREATE INDEX ON books (author)"),
         Slow("SELECT lo_put(4711, 0, '#')"),
         Slow("CREATE ROLE r#"),
-        Slow("ALTER ROLE reader PASSWORD 'p#'"),
-        Slow("GRANT pg_monitor TO reader"),
-        Slow("GRANT SET ON PARAMETER log_statement TO reader"),
-        Slow("REVOKE EXECUTE ON FUNCTION pg_catalog.pi() FROM PUBLIC"),
-        Slow("ALTER SEQUENCE tickets INCREMENT 2"),
-        Slow("CREATE SUBSCRIPTION s# CONNECTION 'host=127.0.0.1' PUBLICATION p WITH (connect = false)"),
-        Slow("ALTER TABLE authors DROP COLUMN name CASCADE"),
-        Slow("ALTER TABLE events DETACH PARTITION events_new"),
-        Slow("COMMENT ON TABLE books IS '#'"),
-        Slow("SET allow_in_place_tablespaces = on\n\nCREATE TABLESPACE t# LOCATION ''"),
         Slow("ALTER SYSTEM SET work_mem = '9MB'"),
         Slow("SELECT pg_create_physical_replication_slot('s#')"),
         Slow("BEGIN; INSERT INTO events VALUES ('2025-01-01'); PREPARE TRANSACTION 't#'"),
@@ -176,13 +192,35 @@ public class Catalogue : SystemFixture
     {
         var catalogs = await SystemCatalogs.ListAsync(server.SuperuserClient, cancellationToken);
         await using var connection = await server.Access.OpenForResetAsync("test_1", cancellationToken);
-        var before = await catalogs.HashAsync(connection, static _ => true, cancellationToken);
+        var before = await HashAsync();
         foreach (var sql in _definitions)
         {
             await Slow(sql).ApplyAsync(server, random, cancellationToken);
-            var after = await catalogs.HashAsync(connection, static _ => true, cancellationToken);
+            var after = await HashAsync();
             Assert.True(SystemCatalogs.FindChanged(before, after) is not null, $"No checksum has changed with: {sql}");
             before = after;
+        }
+
+        // Spare test databases appear at any time.
+        async Task<Dictionary<string, string>> HashAsync() => new(
+        [
+            .. await catalogs.HashAsync(connection, static _ => true, cancellationToken),
+            .. await catalogs.HashSharedAsync(
+                server.SuperuserClient, "SELECT oid FROM pg_database WHERE datname <> 'test_1'", cancellationToken),
+        ]);
+    }
+
+    private static StateChange<PostgresServer>[] Combine(StateChange<PostgresServer>[] group)
+    {
+        var name = string.Join(" | ", group.Select(change => change.Name));
+        return ResetRounds.Or(0) > 0 ? group : [new(name, ApplyAllAsync) { IsFast = true }];
+
+        async Task ApplyAllAsync(PostgresServer server, Random random, CancellationToken cancellationToken)
+        {
+            foreach (var change in group)
+            {
+                await change.ApplyAsync(server, random, cancellationToken);
+            }
         }
     }
 

@@ -17,6 +17,8 @@ public sealed class LogicalReplicationTests : ServerTestBase
         SELECT pg_create_logical_replication_slot('relay', 'test_decoding');
         """;
 
+    private const string Keyless = "CREATE TABLE t (n) AS VALUES (1), (2), (1); ALTER TABLE t REPLICA IDENTITY FULL";
+
     private static readonly PostgresSpec _spec = new() { Settings = new Dictionary<string, string> { ["wal_level"] = "logical" } };
 
     public LogicalReplicationTests() => ResourceOwner.ForSetUp().Enter();
@@ -57,19 +59,9 @@ public sealed class LogicalReplicationTests : ServerTestBase
         Assert.Matches("replication slot relay.*fixture", SpecFixture.ReadWarnings(server.Topology));
     }
 
-    [Fact]
-    public async Task Equal_rows_keep_their_order_too()
-    {
-        const string Keyless = $"{Schema} CREATE TABLE t (n) AS VALUES (1), (2), (1); ALTER TABLE t REPLICA IDENTITY FULL";
-        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(_spec, Keyless));
-        await tests.RunAsync(() => tests.Fixture.QueryAsync("DELETE FROM t WHERE n = 2"));
-
-        await tests.RunAsync(async () => Assert.Equal("{1,2,1}", await tests.Fixture.QueryAsync("SELECT ARRAY(TABLE t)::text")));
-    }
-
     private static async Task AssertOnlyTouchedRowsAsync(PostgresSpec spec)
     {
-        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(spec, Schema));
+        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(spec, $"{Schema} {Keyless}"));
         (string Sql, string Changes)[] rounds =
         [
             ($"INSERT INTO {Table} VALUES (99)", "INSERT 99, DELETE 99"),
@@ -92,5 +84,9 @@ public sealed class LogicalReplicationTests : ServerTestBase
                 Assert.Equal(order, await tests.Fixture.QueryAsync(Order));
             });
         }
+
+        // Equal rows keep their order too.
+        await tests.RunAsync(() => tests.Fixture.QueryAsync("DELETE FROM t WHERE n = 2"));
+        await tests.RunAsync(async () => Assert.Equal("{1,2,1}", await tests.Fixture.QueryAsync("SELECT ARRAY(TABLE t)::text")));
     }
 }

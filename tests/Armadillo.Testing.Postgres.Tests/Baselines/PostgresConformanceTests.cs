@@ -31,7 +31,7 @@ public sealed class PostgresConformanceTests(ITestOutputHelper output)
     public async Task The_newest_server_version_is_reset()
     {
         var all = Catalogue.Changes;
-        IReadOnlyList<StateChange<PostgresServer>> few = [.. all.Take(3), all.Single(change => change.Name == "a test database"), all[^1]];
+        IReadOnlyList<StateChange<PostgresServer>> few = [all[0], all.Single(change => change.Name == "a test database"), all[^1]];
         var suite = new ResetConformance<PostgresServer>
         {
             Changes = Matrix.Choose(usual: few, inMatrix: all),

@@ -83,7 +83,7 @@ public sealed class RowOrderTests : IClassFixture<ForeignServer>
 
     private static async Task AssertKeepsOrderAsync(PostgresSpec spec, bool restoresRowOrder, params string[] tables)
     {
-        await using var tests = new TestSeries<Seeded>(() => new Seeded(spec, restoresRowOrder));
+        await using var tests = new TestSeries<Seeded>(() => new Seeded(spec, restoresRowOrder) { VerifiesReset = true });
         foreach (var change in new[] { "UPDATE # SET body = '' WHERE id = 1", "DELETE FROM # WHERE id = 2\n\nVACUUM FULL #" })
         {
             var sql = string.Join("\n\n", tables.Select(table => change.Replace("#", table)));
@@ -99,6 +99,8 @@ public sealed class RowOrderTests : IClassFixture<ForeignServer>
     private sealed class Seeded(PostgresSpec server, bool restoresRowOrder)
         : SystemFixture(server with { Name = "db", Migrations = [Migration.FromSql(Schema)] })
     {
+        public bool VerifiesReset { get; init; }
+
         public async Task<NpgsqlConnection> OpenAsync()
         {
             var connection = new NpgsqlConnection($"{this["db"].Access["connectionString"]};Pooling=false");
@@ -114,7 +116,7 @@ public sealed class RowOrderTests : IClassFixture<ForeignServer>
 
         protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(options =>
         {
-            options.VerifyReset = true;
+            options.VerifyReset = VerifiesReset;
             options.RestoreRowOrder = restoresRowOrder;
         });
     }

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
-/// <summary>The reset of large tables. After each test of a series, the server's dump is compared with that of the baseline.</summary>
+/// <summary>The reset of large tables. After each test of a series, all rows are compared with those that it has found.</summary>
 [Slow]
 public sealed class RowUndoTests : IClassFixture<ForeignServer>
 {
@@ -41,16 +41,16 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         await using var tests = new TestSeries<SeededTables>(() => new SeededTables(new PostgresSpec()));
         var tables = tests.Fixture;
         const string Change = "DELETE FROM items WHERE id % 500 = 7; UPDATE unlogged SET n = 1 WHERE id = 7";
-        await tests.RunAsync(() => tables.RunAsync($"VACUUM FULL items\n\n{Change}"));
+        await RunAsync(tests, () => tables.RunAsync($"VACUUM FULL items\n\n{Change}"));
 
         // No connection is open, but a client that connects for each poll may come at any time.
-        Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(MassInsert)));
+        Assert.Equal("", await RunAsync(tests, () => tables.RunAsync(MassInsert)));
 
-        Assert.Contains("slow reset", await tests.RunAsync(() => tables.RunAsync("DROP TABLE small")), StringComparison.Ordinal);
-        Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));
+        Assert.Contains("slow reset", await RunAsync(tests, () => tables.RunAsync("DROP TABLE small")), StringComparison.Ordinal);
+        Assert.Equal("", await RunAsync(tests, () => tables.RunAsync(Change)));
 
-        Assert.DoesNotContain("slow", await tests.RunAsync(ChangeAndKillAsync), StringComparison.Ordinal);
-        Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));
+        Assert.DoesNotContain("slow", await RunAsync(tests, ChangeAndKillAsync), StringComparison.Ordinal);
+        Assert.Equal("", await RunAsync(tests, () => tables.RunAsync(Change)));
 
         async Task ChangeAndKillAsync()
         {
@@ -65,11 +65,11 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         const string Versions = "SELECT concat((SELECT sum(xmin::text::bigint) FROM small), (SELECT sum(xmin::text::bigint) FROM items))";
         await using var tests = new TestSeries<SeededTables>(() => new SeededTables(Existing));
         var tables = tests.Fixture;
-        await tests.RunAsync(() => tables.RunAsync("UPDATE small SET id = id WHERE id = 1; DELETE FROM items WHERE id = 1"));
+        await RunAsync(tests, () => tables.RunAsync("UPDATE small SET id = id WHERE id = 1; DELETE FROM items WHERE id = 1"));
         Assert.Equal("1", await tables.RunAsync("SELECT id FROM small LIMIT 1"));
         var before = await tables.RunAsync(Versions);
 
-        await tests.RunAsync(() => tables.RunAsync("INSERT INTO parts (item) VALUES (7)"));
+        await RunAsync(tests, () => tables.RunAsync("INSERT INTO parts (item) VALUES (7)"));
 
         Assert.Equal(before, await tables.RunAsync(Versions));
     }
@@ -81,7 +81,7 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
     {
         const string Rows = "SELECT md5(string_agg(i::text, '' ORDER BY id)) FROM items i";
         var spec = isExisting ? Existing : new PostgresSpec();
-        await using var tests = new TestSeries<SeededTables>(() => new SeededTables(spec) { HasApplication = true, VerifiesReset = false });
+        await using var tests = new TestSeries<SeededTables>(() => new SeededTables(spec) { HasApplication = true });
         var tables = tests.Fixture;
         string? baseline = null;
         await tests.RunAsync(async () => baseline = await tables.RunAsync(Rows));
@@ -103,17 +103,31 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         }
     }
 
+    /// <returns>The output of the test.</returns>
+    private static async Task<string> RunAsync(TestSeries<SeededTables> tests, Func<Task> bodyAsync)
+    {
+        string? before = null;
+        var output = await tests.RunAsync(async () =>
+        {
+            before = await tests.Fixture.RunAsync(SeededTables.Content);
+            await bodyAsync();
+        });
+
+        Assert.Equal(before, await tests.Fixture.RunAsync(SeededTables.Content));
+        return output;
+    }
+
     private static async Task AssertUndoesLateTransactionsAsync(TestSeries<SeededTables> tests)
     {
         var tables = tests.Fixture;
         foreach (var end in Matrix.Choose<string[]>(usual: ["COMMIT"], inMatrix: ["COMMIT", "ROLLBACK"]))
         {
             const string Begin = "BEGIN; DELETE FROM keyless WHERE n = 3; SAVEPOINT a; UPDATE events SET id = -id WHERE id = 2000";
-            Assert.Equal("", await tests.RunAsync(() => SeededTables.RunAsync(tables.Application!, Begin)));
+            Assert.Equal("", await RunAsync(tests, () => SeededTables.RunAsync(tables.Application!, Begin)));
 
             // The reset cannot lock this table now.
-            Assert.Equal("", await tests.RunAsync(() => tables.RunAsync("UPDATE keyless SET n = 99 WHERE n = 4")));
-            Assert.Equal("", await tests.RunAsync(() => SeededTables.RunAsync(tables.Application!, end)));
+            Assert.Equal("", await RunAsync(tests, () => tables.RunAsync("UPDATE keyless SET n = 99 WHERE n = 4")));
+            Assert.Equal("", await RunAsync(tests, () => SeededTables.RunAsync(tables.Application!, end)));
         }
     }
 
@@ -134,12 +148,12 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         {
             var sql = string.Join("\n\n", changes.Select(change => change.Replace("#", $"{random.Next(1, 1001)}")));
             _output.WriteLine(sql.Replace("\n\n", " | "));
-            Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(sql)));
+            Assert.Equal("", await RunAsync(tests, () => tables.RunAsync(sql)));
         }
 
         await AssertUndoesLateTransactionsAsync(tests);
 
-        Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(MassInsert)));
+        Assert.Equal("", await RunAsync(tests, () => tables.RunAsync(MassInsert)));
         Assert.Equal(witnesses, await SeededTables.RunAsync(application, SeededTables.Witnesses));
     }
 }

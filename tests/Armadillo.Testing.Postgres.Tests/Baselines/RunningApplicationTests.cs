@@ -6,7 +6,10 @@ namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>What applications notice of a reset: as processes of the topology, and as connections of the fixture.</summary>
 [Slow]
-public sealed class RunningApplicationTests
+public sealed class RunningApplicationTests :
+    IClassFixture<SharedSeries<RunningApplicationTests.SteadyShop>>,
+    IClassFixture<SharedSeries<RunningApplicationTests.RestartedShop>>,
+    IClassFixture<SharedSeries<RunningApplicationTests.BouncedShop>>
 {
     private const string Schema = """
         CREATE TABLE users (id serial PRIMARY KEY, name text);
@@ -20,8 +23,17 @@ public sealed class RunningApplicationTests
 
     private const string Users = "SELECT string_agg(id || ' ' || name, ', ' ORDER BY id) FROM users";
 
+    private readonly TestSeries<SteadyShop> _steady;
+    private readonly TestSeries<RestartedShop> _restarted;
+    private readonly TestSeries<BouncedShop> _bounced;
+
     /// <summary>Each test here stands for the code between the tests of its series.</summary>
-    public RunningApplicationTests() => ResourceOwner.ForSetUp().Enter();
+    public RunningApplicationTests(
+        SharedSeries<SteadyShop> steady, SharedSeries<RestartedShop> restarted, SharedSeries<BouncedShop> bounced)
+    {
+        ResourceOwner.ForSetUp().Enter();
+        (_steady, _restarted, _bounced) = (steady.Tests, restarted.Tests, bounced.Tests);
+    }
 
     [Fact]
     public async Task What_an_application_creates_at_its_start_is_there_once_for_every_test()
@@ -89,13 +101,12 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task Ids_that_an_application_has_reserved_are_never_handed_out_again()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
         var blocks = new List<string>();
 
         foreach (var change in new[] { "SELECT 1", "ALTER SEQUENCE blocks RESTART", "CREATE TABLE slow ()", "SELECT 1" })
         {
-            await tests.RunAsync(async () => blocks.Add(await tests.Fixture.RunAsync("SELECT nextval('blocks')")));
-            await tests.RunAsync(() => tests.Fixture.RunAsync(change));
+            await _restarted.RunAsync(async () => blocks.Add(await _restarted.Fixture.RunAsync("SELECT nextval('blocks')")));
+            await _restarted.RunAsync(() => _restarted.Fixture.RunAsync(change));
         }
 
         Assert.Equal(["1", "11", "21", "31"], blocks);
@@ -104,15 +115,13 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task A_connection_of_the_fixture_keeps_its_temporary_table_and_forgets_its_cached_ids()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
-
         for (var test = 1; test <= 3; test++)
         {
-            Assert.Equal("", await tests.RunAsync(async () =>
+            Assert.Equal("", await _steady.RunAsync(async () =>
             {
-                await tests.Fixture.RunHeldAsync("CREATE TEMPORARY TABLE IF NOT EXISTS seen (id serial PRIMARY KEY, text text)");
-                Assert.Equal($"{test}", await tests.Fixture.RunHeldAsync("INSERT INTO seen DEFAULT VALUES RETURNING id"));
-                Assert.Equal("1", await tests.Fixture.RunHeldAsync("SELECT nextval('tickets')"));
+                await _steady.Fixture.RunHeldAsync("CREATE TEMPORARY TABLE IF NOT EXISTS seen (id serial PRIMARY KEY, text text)");
+                Assert.Equal($"{test}", await _steady.Fixture.RunHeldAsync("INSERT INTO seen DEFAULT VALUES RETURNING id"));
+                Assert.Equal("1", await _steady.Fixture.RunHeldAsync("SELECT nextval('tickets')"));
             }));
         }
     }
@@ -120,10 +129,9 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task An_open_transaction_of_an_application_survives_and_is_undone_when_it_has_committed()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
-        var shop = tests.Fixture;
+        var shop = _steady.Fixture;
 
-        var output = await tests.RunAsync(async () =>
+        var output = await _steady.RunAsync(async () =>
         {
             await shop.RunHeldAsync("BEGIN; INSERT INTO users (name) VALUES ('late'); INSERT INTO a VALUES (1)");
             await shop.RunAsync("INSERT INTO users (name) VALUES ('of the test')");
@@ -131,42 +139,24 @@ public sealed class RunningApplicationTests
 
         Assert.DoesNotContain("slow", output, StringComparison.Ordinal);
         Assert.Equal("", await shop.RunAsync(Users));
-        Assert.Equal("", await tests.RunAsync(() => shop.RunHeldAsync("COMMIT")));
+        Assert.Equal("", await _steady.RunAsync(() => shop.RunHeldAsync("COMMIT")));
         const string State = "SELECT concat_ws(' ', count(*), (SELECT count(*) FROM a), nextval('users_id_seq')) FROM users";
-        Assert.Equal("0 1 1", await shop.RunAsync(State));
-    }
-
-    [Fact]
-    public async Task A_transaction_that_a_test_leaves_open_is_rolled_back()
-    {
-        await using var tests = await Series.StartAsync(() => new Shop(StartWith("SELECT 1")));
-        await using var connection = new NpgsqlConnection($"{tests.Fixture["db"].Access["connectionString"]};Pooling=false");
-
-        var output = await tests.RunAsync(async () =>
-        {
-            await connection.OpenAsync();
-            await using var command = new NpgsqlCommand("BEGIN; INSERT INTO users (name) VALUES ('forgotten'); LOCK TABLE a", connection);
-            await command.ExecuteNonQueryAsync();
-        });
-
-        Assert.Equal("[system] cleaned up after the test: a transaction that the test left open was rolled back", output);
-        Assert.Equal("1", await tests.Fixture.RunAsync("INSERT INTO users (name) SELECT 'next' FROM a RETURNING id"));
+        await _steady.RunAsync(async () => Assert.Equal("0 1 1", await shop.RunAsync(State)));
     }
 
     [Fact]
     public async Task After_more_writes_than_the_log_keeps_the_slow_path_is_taken()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
-
-        var output = await tests.RunAsync(async () =>
+        var output = await _restarted.RunAsync(async () =>
         {
-            await tests.Fixture.RunAsync("INSERT INTO users (name) VALUES ('first')");
-            await tests.Fixture.RunAsync("SELECT pg_logical_emit_message(true, 'test', repeat('x', 100000)) FROM generate_series(1, 900)");
-            await tests.Fixture.GetServer<PostgresServer>().SuperuserClient.ExecuteAsync(["CHECKPOINT"], CancellationToken.None);
+            await _restarted.Fixture.RunAsync("INSERT INTO users (name) VALUES ('first')");
+            await _restarted.Fixture.RunAsync(
+                "SELECT pg_logical_emit_message(true, 'test', repeat('x', 100000)) FROM generate_series(1, 900)");
+            await _restarted.Fixture.GetServer<PostgresServer>().SuperuserClient.ExecuteAsync(["CHECKPOINT"], CancellationToken.None);
         });
 
         Assert.Contains("slow reset of db: the write-ahead log since the last reset cannot be read", output, StringComparison.Ordinal);
-        Assert.Equal("", await tests.Fixture.RunAsync(Users));
+        Assert.Equal("", await _restarted.Fixture.RunAsync(Users));
     }
 
     [Fact]
@@ -187,13 +177,13 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task What_a_test_leaves_on_the_console_of_PgBouncer_is_undone()
     {
-        await using var tests = await Series.StartAsync(() => new Shop { HasPgBouncer = true });
-        var server = tests.Fixture.GetServer<PostgresServer>();
-        var pooled = $"{tests.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false";
+        await _bounced.RunAsync(static () => { });
+        var server = _bounced.Fixture.GetServer<PostgresServer>();
+        var pooled = $"{_bounced.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false";
 
         foreach (var command in new[] { "PAUSE test_1", "DISABLE test_1", "SET max_client_conn = 0", "PAUSE" })
         {
-            var output = await tests.RunAsync(async () =>
+            var output = await _bounced.RunAsync(async () =>
             {
                 await using (var connection = new NpgsqlConnection(pooled))
                 {
@@ -210,21 +200,21 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task A_database_that_PgBouncer_hides_because_it_is_idle_does_not_stay_paused()
     {
-        await using var tests = await Series.StartAsync(() => new Shop { HasPgBouncer = true });
-        var console = tests.Fixture.GetServer<PostgresServer>().PgBouncerConsole!;
+        await _bounced.RunAsync(static () => { });
+        var console = _bounced.Fixture.GetServer<PostgresServer>().PgBouncerConsole!;
 
         Assert.Contains("the test left database idle paused", await RunAsync("PAUSE idle"), StringComparison.Ordinal);
         Assert.Contains("the test left database idle disabled", await RunAsync("DISABLE idle"), StringComparison.Ordinal);
         Assert.Equal("", await RunAsync("PAUSE idle", "RESUME idle"));
 
-        Task<string> RunAsync(params string[] commands) => tests.RunAsync(async () =>
+        Task<string> RunAsync(params string[] commands) => _bounced.RunAsync(async () =>
         {
             foreach (var command in commands)
             {
                 await console.ExecuteAsync(command);
             }
 
-            await tests.Fixture.Topology.WaitForAsync(
+            await _bounced.Fixture.Topology.WaitForAsync(
                 "the database is hidden",
                 token => console.ExecuteAsync("SHOW DATABASES", token),
                 rows => rows.All(row => row["name"] != "idle"));
@@ -232,7 +222,7 @@ public sealed class RunningApplicationTests
     }
 
     [Fact]
-    public async Task A_transaction_that_a_test_leaves_open_behind_PgBouncer_is_rolled_back()
+    public async Task A_transaction_that_a_test_leaves_open_is_rolled_back_also_behind_PgBouncer()
     {
         await using var tests = await Series.StartAsync(() => new Shop(StartWith("SELECT 1")) { HasPgBouncer = true });
         var pooled = $"{tests.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false";
@@ -249,20 +239,28 @@ public sealed class RunningApplicationTests
 
         Assert.Equal("[system] cleaned up after the test: a transaction that the test left open was rolled back", output);
         Assert.Equal("1", await tests.Fixture.RunAsync("INSERT INTO users (name) VALUES ('next') RETURNING id"));
-        await Shop.RunAsync(ofFixture, "COMMIT");
+        await tests.RunAsync(() => Shop.RunAsync(ofFixture, "COMMIT"));
+
+        await using var direct = new NpgsqlConnection($"{tests.Fixture["db"].Access["connectionString"]};Pooling=false");
+        Assert.Equal(output, await tests.RunAsync(async () =>
+        {
+            await direct.OpenAsync();
+            await Shop.RunAsync(direct, "BEGIN; INSERT INTO users (name) VALUES ('forgotten'); LOCK TABLE a");
+        }));
+        Assert.Equal("1", await tests.Fixture.RunAsync("INSERT INTO users (name) SELECT 'next' FROM a RETURNING id"));
     }
 
     [Fact]
     public async Task No_test_gets_a_pooled_connection_to_a_PgBouncer_that_was_restarted()
     {
-        await using var tests = await Series.StartAsync(() => new Shop { HasPgBouncer = true });
-        var server = tests.Fixture.GetServer<PostgresServer>();
+        await _bounced.RunAsync(static () => { });
+        var server = _bounced.Fixture.GetServer<PostgresServer>();
         Func<Task>[] changes =
             [() => server.PgBouncerConsole!.ExecuteAsync("DISABLE test_1"), () => server.PgBouncer!.KillAsync(), () => Task.CompletedTask];
 
         foreach (var change in changes)
         {
-            await tests.RunAsync(async () =>
+            await _bounced.RunAsync(async () =>
             {
                 await using (var connection = new NpgsqlConnection(server.PgBouncer!.Access["connectionString"]))
                 {
@@ -278,26 +276,25 @@ public sealed class RunningApplicationTests
     [Fact]
     public async Task A_block_sequence_that_a_test_has_made_is_undone_like_any_other_change()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
-
         foreach (var change in new[] { "ALTER SEQUENCE users_id_seq INCREMENT 10", "CREATE SEQUENCE more INCREMENT 10" })
         {
-            var output = await tests.RunAsync(() => tests.Fixture.RunAsync($"{change}; CREATE TABLE t (); SELECT nextval('users_id_seq')"));
+            var output = await _restarted.RunAsync(
+                () => _restarted.Fixture.RunAsync($"{change}; CREATE TABLE t (); SELECT nextval('users_id_seq')"));
 
             Assert.DoesNotContain("fresh", output, StringComparison.Ordinal);
-            await tests.RunAsync(async () => Assert.Equal("1", await tests.Fixture.RunAsync("SELECT nextval('users_id_seq')")));
+            await _restarted.RunAsync(
+                async () => Assert.Equal("1", await _restarted.Fixture.RunAsync("SELECT nextval('users_id_seq')")));
         }
     }
 
     [Fact]
     public async Task A_query_without_ORDER_BY_returns_the_same_in_every_test()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
-        var shop = tests.Fixture;
+        var shop = _steady.Fixture;
 
         for (var test = 0; test < 3; test++)
         {
-            Assert.Equal("", await tests.RunAsync(async () =>
+            Assert.Equal("", await _steady.RunAsync(async () =>
             {
                 // Each connection remembers the page that it has last written to.
                 await shop.RunHeldAsync("INSERT INTO a VALUES (1)");
@@ -332,7 +329,17 @@ public sealed class RunningApplicationTests
         Environment = new Dictionary<string, string> { ["DB"] = "{db:url}" },
     };
 
-    private sealed class Shop(params ITopologySpec[] applications) : SystemFixture(
+    /// <summary>For tests without a slow reset, which would end the held connection.</summary>
+    public sealed class SteadyShop : Shop;
+
+    public sealed class RestartedShop : Shop;
+
+    public sealed class BouncedShop : Shop
+    {
+        public BouncedShop() => HasPgBouncer = true;
+    }
+
+    public class Shop(params ITopologySpec[] applications) : SystemFixture(
         [new PostgresSpec { Name = "db", Migrations = [Migration.FromSql(Schema)] }, .. applications])
     {
         private NpgsqlConnection? _held;

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
@@ -14,6 +13,15 @@ internal sealed class SeededTables(PostgresSpec server)
         SELECT concat_ws(' ', (SELECT xmin FROM items WHERE id = 0), (SELECT xmin FROM parts WHERE id = 0),
             (SELECT xmin FROM documents WHERE id = 0), (SELECT xmin FROM events WHERE id = 0), (SELECT xmin FROM events WHERE id = -1),
             (SELECT xmin FROM keyless WHERE n = -1), (SELECT xmin FROM unlogged WHERE id = 0), (SELECT xmin FROM "odd ""one" WHERE r = 0))
+        """;
+
+    /// <summary>All rows and sequences. It costs a fraction of a dump, which the conformance suite compares.</summary>
+    public const string Content = """
+        SELECT string_agg(relname || ' ' || md5(query_to_xml(CASE relkind
+            WHEN 'S' THEN format('SELECT last_value, is_called FROM %I', relname)
+            ELSE format('SELECT count(*), sum(hashtextextended(t::text, 0)) FROM ONLY %I t', relname)
+            END, true, false, '')::text), chr(10) ORDER BY relname)
+        FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'S')
         """;
 
     private const string Schema = """
@@ -78,8 +86,6 @@ internal sealed class SeededTables(PostgresSpec server)
 
     public bool HasApplication { get; init; }
 
-    public bool VerifiesReset { get; init; } = true;
-
     public async Task<string?> RunAsync(string sql)
     {
         await using var connection = await OpenAsync();
@@ -97,9 +103,6 @@ internal sealed class SeededTables(PostgresSpec server)
 
         return result?.ToString();
     }
-
-    protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => options.VerifyReset = VerifiesReset);
 
     protected override async Task OnStartedAsync(CancellationToken cancellationToken) =>
         Application = HasApplication ? await OpenAsync() : null;

@@ -3,7 +3,7 @@ using Armadillo.Testing.Postgres.Databases;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
-public sealed class UnloggedStateTests : ServerTestBase
+public sealed class UnloggedStateTests(ForeignServer shared) : IClassFixture<ForeignServer>
 {
     /// <summary>The options of the library's own sessions override all of these but the first.</summary>
     [Theory]
@@ -12,26 +12,33 @@ public sealed class UnloggedStateTests : ServerTestBase
     [InlineData("default_transaction_read_only", "on")]
     public async Task A_setting_that_the_server_has_loaded_is_noticed_although_its_file_is_as_before(string name, string value)
     {
-        await using var server = await StartAsync();
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        var client = server.SuperuserClient;
+        var client = shared.Server.SuperuserClient;
         var state = new UnloggedState(client);
         var before = await state.ReadAsync(limit.Token);
         Assert.Null(UnloggedState.FindChangedKind(before, await state.ReadAsync(limit.Token)));
 
         // The sessions of the reader stay idle meanwhile, so they handle the reload only when the file is as before.
         await using var other = new SuperuserClient(client.Server, client.Access);
-        var loadTime = await ReadLoadTimeAsync();
-        await other.ExecuteAsync([$"ALTER SYSTEM SET {name} = '{value}'", "SELECT pg_reload_conf()"], limit.Token);
-        while (await ReadLoadTimeAsync() == loadTime)
-        {
-            await Task.Delay(10, limit.Token);
-        }
-
+        await other.ExecuteAsync([$"ALTER SYSTEM SET {name} = '{value}'"], limit.Token);
+        await ReloadAsync();
         await other.ExecuteAsync([$"ALTER SYSTEM RESET {name}"], limit.Token);
 
         Assert.Equal("the settings of the server", UnloggedState.FindChangedKind(before, await state.ReadAsync(limit.Token)));
         Assert.Equal("the settings of the server", UnloggedState.FindChangedKind(before, await state.ReadAsync(limit.Token)));
+
+        // Otherwise the next row would notice the end of this setting.
+        await ReloadAsync();
+
+        async Task ReloadAsync()
+        {
+            var loadTime = await ReadLoadTimeAsync();
+            await other.ExecuteAsync(["SELECT pg_reload_conf()"], limit.Token);
+            while (await ReadLoadTimeAsync() == loadTime)
+            {
+                await Task.Delay(10, limit.Token);
+            }
+        }
 
         async Task<string> ReadLoadTimeAsync() =>
             (await other.QueryAsync("SELECT pg_conf_load_time()::text", row => row.GetString(0), limit.Token))[0];

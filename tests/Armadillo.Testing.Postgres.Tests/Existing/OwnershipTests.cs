@@ -210,15 +210,13 @@ public sealed class OwnershipTests : IAsyncLifetime
             $"SELECT rolname FROM pg_roles WHERE rolname IN ('{run}', '{imitator}', 'clerk', 'shop_owner') ORDER BY oid");
         string[] names = [$"{run}_{900 + _kept.Count}", $"{run}_baseline_{_kept.Count}", $"shop_{_kept.Count}"];
         var template = templates.Count > 0 && random.Next(2) == 0 ? $"{run}_template" : "template0";
-        await CreateAsync(names[random.Next(names.Length)], $"OWNER {owners[random.Next(owners.Count)]} TEMPLATE {template}");
-        await _foreign.RunAsync($"GRANT ALL ON notes TO {imitator}", _kept.Keys.Last());
-        await KeepAsync(_kept.Keys.Last());
+        await CreateAsync(names[random.Next(names.Length)], $"OWNER {owners[random.Next(owners.Count)]} TEMPLATE {template}", imitator);
     }
 
-    private async Task CreateAsync(string database, string options)
+    private async Task CreateAsync(string database, string options, string grantee = "CURRENT_USER")
     {
         await _foreign.RunAsync($"CREATE DATABASE {database} {options}");
-        await _foreign.RunAsync("CREATE TABLE notes AS SELECT 'a week of work' AS text", database);
+        await _foreign.RunAsync($"CREATE TABLE notes AS SELECT 'a week of work' AS text; GRANT ALL ON notes TO {grantee}", database);
         await KeepAsync(database);
     }
 

@@ -17,7 +17,8 @@ public sealed class GuessedTransactionTests : ServerTestBase
     [Fact]
     public async Task A_file_that_the_server_rejects_in_a_transaction_runs_as_written_and_generates_the_same_keys()
     {
-        await WriteFileAsync("db/V1__a.sql", Schema);
+        // A rollback undoes only the transaction of the script.
+        await WriteFileAsync("db/V1__a.sql", $"{Schema} CREATE TABLE kept AS SELECT 1; BEGIN; DELETE FROM kept; ROLLBACK;");
         await WriteFileAsync("db/V2__b.sql", "CALL fill();");
         await WriteFileAsync("db/V3__c.sql", $"{Insert} ALTER TABLE t ADD n int;");
         await WriteFileAsync("db/V4__d.sql", $"{Insert} BEGIN ISOLATION LEVEL SERIALIZABLE; COMMIT;");
@@ -28,19 +29,9 @@ public sealed class GuessedTransactionTests : ServerTestBase
         await using var database = await server.CreateDatabaseAsync();
 
         Assert.Equal("100 101 102 103 104", await database.ExecuteScalarAsync<string>("SELECT string_agg(id::text, ' ') FROM t"));
+        Assert.Equal(1, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM kept"));
         var notes = server.Topology.Events.Events.OfType<Note>();
         Assert.Equal(4, notes.Count(note => note.Text.Contains("without a transaction", StringComparison.Ordinal)));
-    }
-
-    [Fact]
-    public async Task A_rollback_undoes_only_the_transaction_of_the_script()
-    {
-        await WriteFileAsync("db/V1__a.sql", $"{Schema} {Insert} BEGIN; {Insert} ROLLBACK;");
-
-        await using var server = await StartAsync([.. Migration.FromDirectory(Folder)]);
-        await using var database = await server.CreateDatabaseAsync();
-
-        Assert.Equal(1, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM t"));
     }
 
     [Fact]

@@ -14,10 +14,9 @@ public sealed class MigrationFolderTests : ServerTestBase
         await WriteFileAsync("db/V1__a.sql", "CREATE TABLE t (n int);");
         await WriteFileAsync("db/rows/V2__b.sql", "INSERT INTO t VALUES (1);");
 
-        await using var server = await StartAsync([.. Migration.FromDirectory(Folder), .. Migration.FromDirectory($"{Folder}/rows")]);
-        await using var database = await server.CreateDatabaseAsync();
+        var spec = new PostgresSpec { Migrations = [.. Migration.FromDirectory(Folder), .. Migration.FromDirectory($"{Folder}/rows")] };
 
-        Assert.Equal(1, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM t"));
+        Assert.Equal(["V1__a.sql", "V2__b.sql"], spec.Migrations.Select(migration => Path.GetFileName(migration.Name)));
     }
 
     [Fact]

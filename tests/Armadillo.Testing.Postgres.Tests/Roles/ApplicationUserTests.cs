@@ -101,17 +101,6 @@ public sealed class ApplicationUserTests : ServerTestBase
     }
 
     [Fact]
-    public async Task Each_copy_has_the_owner_that_a_migration_has_chosen()
-    {
-        const string Create = "CREATE TABLE mine AS SELECT 1";
-        await using var server = await StartAsync(CreateSpec("""ALTER DATABASE :"DBNAME" OWNER TO "Shop's app";"""));
-        await using var database = await server.CreateDatabaseAsync();
-
-        Assert.Equal(1, await database.ExecuteScalarAsync<int>($"{Create}; TABLE mine"));
-        Assert.Equal(1, await QueryAsync(server.ConnectionString, $"{Create}; TABLE mine"));
-    }
-
-    [Fact]
     public async Task The_second_run_of_a_code_migration_knows_the_new_types()
     {
         var seed = Migration.FromCode("tags", async (database, cancellationToken) =>
@@ -130,9 +119,10 @@ public sealed class ApplicationUserTests : ServerTestBase
     }
 
     [Fact]
-    public async Task A_view_that_escapes_forced_policies_is_named()
+    public async Task A_view_that_escapes_forced_policies_is_named_and_each_copy_has_the_owner_that_a_migration_has_chosen()
     {
         await using var server = await StartAsync(CreateSpec("""
+            ALTER DATABASE :"DBNAME" OWNER TO "Shop's app";
             CREATE VIEW everyone AS TABLE notes;
             CREATE VIEW everything AS TABLE notes; ALTER VIEW everything OWNER TO postgres;
             CREATE VIEW mine WITH (security_invoker = on) AS TABLE notes
@@ -140,6 +130,11 @@ public sealed class ApplicationUserTests : ServerTestBase
 
         Assert.Matches("no effect inside everyone, everything, because", SpecFixture.ReadWarnings(server.Topology));
         await Assert.ThrowsAsync<NotSupportedException>(() => server.Instances.CreateAsync("blog"));
+
+        const string Create = "CREATE TABLE created AS SELECT 1; TABLE created";
+        await using var database = await server.CreateDatabaseAsync();
+        Assert.Equal(1, await database.ExecuteScalarAsync<int>(Create));
+        Assert.Equal(1, await QueryAsync(server.ConnectionString, Create));
     }
 
     [Theory]

@@ -56,6 +56,7 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
 
     [Fact]
     [Needs("newest-postgres")]
+    [MatrixOnly(nameof(With_the_setting_the_user_inherits_with_a_warning_and_the_cache_keeps_both_apart))]
     public Task The_newest_server_can_do_without_inheritance() =>
         AssertInheritsNothingAsync(_spec with { Executable = Prerequisites.NewestPostgresServer });
 

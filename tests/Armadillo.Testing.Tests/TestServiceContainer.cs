@@ -15,6 +15,7 @@ internal sealed class TestServiceContainer : IAsyncDisposable
             .AddArmadillo(options =>
             {
                 options.RootDirectory = Root;
+                options.Crashes.StackTimeout = TimeSpan.Zero;
                 configure?.Invoke(options);
             })
             .BuildServiceProvider();
@@ -25,6 +26,13 @@ internal sealed class TestServiceContainer : IAsyncDisposable
     public ITopologyStarter Starter => _provider.GetRequiredService<ITopologyStarter>();
 
     public IServiceProvider Services => _provider;
+
+    /// <summary>Other containers read no stacks after a crash or a hang, because a debugger takes seconds.</summary>
+    public static TestServiceContainer WithStacks(Action<ArmadilloOptions>? configure = null) => new(options =>
+    {
+        options.Crashes.StackTimeout = new CrashOptions().StackTimeout;
+        configure?.Invoke(options);
+    });
 
     public async ValueTask DisposeAsync()
     {

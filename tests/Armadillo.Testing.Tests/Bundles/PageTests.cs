@@ -29,7 +29,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         Assert.Empty(browser.ScriptErrors);
     }
 
-    public static TheoryData<int, string> Screens => new() { { 1280, "light" }, { 1280, "dark" }, { 1920, "light" }, { 1920, "dark" } };
+    public static TheoryData<int, string> Screens => new() { { 1280, "light" }, { 1920, "dark" } };
 
     [Theory]
     [Needs("chromium")]

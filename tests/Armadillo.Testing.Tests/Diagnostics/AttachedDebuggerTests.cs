@@ -5,7 +5,8 @@ namespace Armadillo.Testing.Tests.Diagnostics;
 /// <summary>Reads stacks of crashes on a machine that writes no core files.</summary>
 public sealed class AttachedDebuggerTests : IAsyncLifetime
 {
-    private readonly TestServiceContainer _container = new(options => (options.Crashes.AttachDebugger, options.Crashes.MaxCoreBytes) = (true, 0));
+    private readonly TestServiceContainer _container =
+        TestServiceContainer.WithStacks(options => (options.Crashes.AttachDebugger, options.Crashes.MaxCoreBytes) = (true, 0));
 
     public Task InitializeAsync() => Task.CompletedTask;
 

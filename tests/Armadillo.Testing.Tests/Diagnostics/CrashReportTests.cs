@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Tests.Diagnostics;
 /// <summary>Crash reports of a C++ program that fails in various ways.</summary>
 public sealed class CrashReportTests : IAsyncLifetime
 {
-    private readonly TestServiceContainer _container = new();
+    private readonly TestServiceContainer _container = TestServiceContainer.WithStacks();
 
     public Task InitializeAsync() => Task.CompletedTask;
 

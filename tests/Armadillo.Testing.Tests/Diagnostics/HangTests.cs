@@ -10,7 +10,7 @@ namespace Armadillo.Testing.Tests.Diagnostics;
 [Slow]
 public sealed class HangTests : IAsyncLifetime
 {
-    private readonly TestServiceContainer _container = new();
+    private readonly TestServiceContainer _container = TestServiceContainer.WithStacks();
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -58,7 +58,7 @@ public sealed class HangTests : IAsyncLifetime
     [Needs("gdb")]
     public async Task A_server_that_does_not_stop_leaves_a_core_file_when_asked_for()
     {
-        await using var container = new TestServiceContainer(options => options.Crashes.CoreBeforeKill = true);
+        await using var container = TestServiceContainer.WithStacks(options => options.Crashes.CoreBeforeKill = true);
         await using var topology = await container.Starter.StartAsync(Shells.Topology(CreateCrasher("stubborn", "refuse-stop", "refusing")));
         var process = topology["stubborn"].ProcessId;
 

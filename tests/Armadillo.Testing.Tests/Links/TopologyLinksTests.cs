@@ -121,9 +121,9 @@ public sealed class TopologyLinksTests
         using var __ = callee;
         var fault = blocked ? await ends.BlockAsync() : null;
         var written = 0L;
+        var pattern = Enumerable.Range(0, 8191).Select(n => (byte)n).ToArray();
         var sending = Task.Run(async () =>
         {
-            var pattern = Enumerable.Range(0, 8191).Select(n => (byte)n).ToArray();
             while (written < TotalBytes)
             {
                 for (var sent = 0; sent < pattern.Length;)
@@ -146,16 +146,11 @@ public sealed class TopologyLinksTests
         }
 
         var (read, buffer) = (0L, new byte[64 * 1024]);
+        var expected = Enumerable.Repeat(pattern, 10).SelectMany(bytes => bytes).ToArray();
         while (await callee.ReceiveAsync(buffer, Workbench.TimeoutToken) is var count and > 0)
         {
-            for (var index = 0; index < count; index++)
-            {
-                if (buffer[index] != (byte)((read + index) % 8191))
-                {
-                    Assert.Fail($"byte {read + index} is {buffer[index]}");
-                }
-            }
-
+            var isIntact = buffer.AsSpan(0, count).SequenceEqual(expected.AsSpan((int)(read % pattern.Length), count));
+            Assert.True(isIntact, $"The bytes after {read} differ.");
             read += count;
         }
 

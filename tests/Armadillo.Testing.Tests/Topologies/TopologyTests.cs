@@ -41,7 +41,8 @@ public sealed class TopologyTests : IAsyncLifetime
     [Fact]
     public async Task While_the_library_reads_stacks_no_server_counts_as_suspended_from_outside()
     {
-        await using var topology = await _container.Starter.StartAsync(Topology(Shell("server", "exec sleep 1000")));
+        await using var container = TestServiceContainer.WithStacks();
+        await using var topology = await container.Starter.StartAsync(Topology(Shell("server", "exec sleep 1000")));
         var server = topology["server"];
         await server.SignalAsync(ProcessSignal.Stop);
         await topology.WaitAsync(Condition.When(

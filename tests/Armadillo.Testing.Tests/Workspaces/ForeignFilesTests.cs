@@ -16,7 +16,7 @@ public sealed class ForeignFilesTests : IAsyncLifetime
     private static readonly DateTime _longAgo = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc);
     private static readonly string _bootId = File.ReadAllText("/proc/sys/kernel/random/boot_id");
 
-    private readonly TestServiceContainer _container = new();
+    private readonly TestServiceContainer _container = TestServiceContainer.WithStacks();
     private readonly List<string> _foreign = [];
 
     private string Root => _container.Root;

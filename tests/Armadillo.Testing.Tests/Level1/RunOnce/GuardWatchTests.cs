@@ -100,7 +100,7 @@ public sealed class GuardWatchTests
     {
         var types = typeof(GuardWatchTests).Assembly.GetTypes().Where(type => type.IsPublic || type == typeof(SetUpForms.Flag));
 
-        var names = types.SelectMany(type => _search.FindGuards([type]).Keys).Select(guard => guard.Name).ToList();
+        var names = _search.FindGuards([.. types]).Keys.Select(guard => guard.Name).ToList();
 
         Assert.Contains("Flag._isDone", names);
     }

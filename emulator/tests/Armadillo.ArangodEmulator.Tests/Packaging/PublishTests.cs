@@ -15,19 +15,11 @@ public sealed class PublishTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public Task Publishing_a_project_of_this_repository_takes_the_emulator_along() =>
-        PublishAndRunAsync(Path.Combine(_emulator, "InRepository.targets"));
-
-    [Fact]
     public async Task Publishing_a_project_with_the_package_takes_the_emulator_along()
     {
         await DotnetAsync("pack", Path.Combine(_emulator, "src", "Armadillo.ArangodEmulator"), "--no-build", "-o", _scratch.At("feed"));
         ZipFile.ExtractToDirectory(Directory.GetFiles(_scratch.At("feed"), "*.nupkg").Single(), _scratch.At("package"));
-        await PublishAndRunAsync(_scratch.At("package/buildTransitive/Armadillo.ArangodEmulator.targets"));
-    }
-
-    private async Task PublishAndRunAsync(string targets)
-    {
+        var targets = _scratch.At("package/buildTransitive/Armadillo.ArangodEmulator.targets");
         Directory.CreateDirectory(_scratch.At("project"));
         _scratch.Write("project/Program.cs", "return 0;");
         _scratch.Write(

@@ -49,6 +49,17 @@ public sealed class PostgresServerTests : ServerTestBase
     }
 
     [Fact]
+    public async Task A_failed_migration_is_reported_with_its_line_and_error()
+    {
+        var migration = Migration.FromSql("CREATE TABLE t (id integer);\nCREATE TABEL u (id integer);");
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(migration));
+
+        Assert.Contains("Migration 'SQL' failed: ", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("line 2: ERROR:  syntax error at or near \"TABEL\"", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_failed_migration_in_code_is_reported_with_its_error()
     {
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(Migration.FromCode("prices", (database, token) => database.ExecuteAsync("SELECT price FROM nothing", cancellationToken: token))));

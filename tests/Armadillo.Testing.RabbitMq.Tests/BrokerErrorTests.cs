@@ -11,7 +11,7 @@ namespace Armadillo.Testing.RabbitMq.Tests;
 /// <summary>Provokes each error for real, and then injects it.</summary>
 [Slow]
 [Collection(nameof(Queues))]
-public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host)
+public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host, ExistingRabbitMqTests.ForeignServer impatient)
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
@@ -20,11 +20,10 @@ public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host
     [Fact]
     public async Task A_late_acknowledgement_closes_the_channel_and_a_consumer_timeout_interrupts_the_handler_like_the_real_timeout()
     {
-        await using var impatient = new ImpatientRabbitMq();
-        await impatient.StartAsync();
+        await CompareLateAcknowledgementAsync(impatient.Server.ConnectionString);
+        await CompareConsumerTimeoutAsync(impatient.Server.ConnectionString);
 
-        await CompareLateAcknowledgementAsync(impatient.ConnectionString);
-        await CompareConsumerTimeoutAsync(impatient.ConnectionString);
+        await impatient.Server.UseAsync(channel => channel.QueueDeleteAsync("orders"));
     }
 
     [Fact]
@@ -274,20 +273,5 @@ public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host
 
         public async Task<string> ReadAsync(int count) =>
             string.Join(", ", await events.ReadAllAsync().Take(count).ToListAsync().AsTask().WaitAsync(_timeout));
-    }
-
-    /// <summary>By default, the broker looks for late acknowledgements once a minute.</summary>
-    private sealed class ImpatientRabbitMq : RabbitMqFixture
-    {
-        protected override RabbitMqSpec Configure(RabbitMqSpec spec) => spec with
-        {
-            Settings = ["consumer_timeout = 1"],
-            Adjust = topology => topology with { Instances = [.. topology.Instances.Select(CheckOften)] },
-        };
-
-        private static InstanceSpec CheckOften(InstanceSpec instance) => instance with
-        {
-            Environment = plan => [.. instance.Environment(plan), new("ERL_FLAGS", "-rabbit channel_tick_interval 1000")],
-        };
     }
 }

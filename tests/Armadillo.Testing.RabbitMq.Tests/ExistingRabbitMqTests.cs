@@ -7,8 +7,8 @@ namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>All tests use one server, which has a queue, a message and a connection of others. Each must leave it as it was.</summary>
 [Slow]
-public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer foreign)
-    : IClassFixture<ExistingRabbitMqTests.ForeignServer>, IAsyncLifetime
+[Collection(nameof(Queues))]
+public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer foreign) : IAsyncLifetime
 {
     private const string ForeignUser = "ädmin #1";
     private const string ForeignHost = "$(others)/'€'";
@@ -110,6 +110,7 @@ public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignS
         await foreign.Topology.WaitAsync(isFree, TimeSpan.FromSeconds(30));
     }
 
+    /// <summary>It times out each consumer that holds a message, which shows <see cref="BrokerErrorTests"/> the real error.</summary>
     public sealed class ForeignServer : IAsyncLifetime
     {
         private KitTopology _topology = null!;
@@ -124,8 +125,14 @@ public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignS
 
         public async Task InitializeAsync()
         {
-            _topology = await KitTopology.StartAsync(
-                new RabbitMqSpec { User = ForeignUser, Password = " top#secret: '€' ", VirtualHost = ForeignHost });
+            _topology = await KitTopology.StartAsync(new RabbitMqSpec
+            {
+                User = ForeignUser,
+                Password = " top#secret: '€' ",
+                VirtualHost = ForeignHost,
+                Settings = ["consumer_timeout = 1"],
+                Adjust = topology => topology with { Instances = [.. topology.Instances.Select(CheckOften)] },
+            });
             _connection = await Server.ConnectAsync();
             var channel = await _connection.OpenChannelAsync();
             await channel.DeclareAsync("foreign");
@@ -150,6 +157,12 @@ public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignS
 
         public async Task<string> DumpAsync() =>
             $"{await Server.RequestAsync("GET definitions")} {string.Join(' ', await Server.GetQueueLengthsAsync())} {_connection.IsOpen}";
+
+        /// <summary>By default, the broker looks for late acknowledgements once a minute.</summary>
+        private static InstanceSpec CheckOften(InstanceSpec instance) => instance with
+        {
+            Environment = plan => [.. instance.Environment(plan), new("ERL_FLAGS", "-rabbit channel_tick_interval 1000")],
+        };
     }
 
     private sealed class Seeded(RabbitMqSpec wanted) : RabbitMqFixture

@@ -5,50 +5,11 @@ using RabbitMQ.Client.Events;
 
 namespace Armadillo.Testing.RabbitMq.Tests;
 
-/// <summary>What clients notice of a reset. Each test is a series on one server, because a start takes seconds.</summary>
+/// <summary>What clients notice of a reset. The test is a series on one server, because a start takes seconds.</summary>
 [Slow]
 public sealed class RabbitMqResetTests
 {
     private static readonly byte[] _large = [.. Enumerable.Range(0, 300_000).Select(number => (byte)number)];
-
-    [Fact]
-    public async Task An_application_keeps_its_consumers_and_exclusive_queues_but_a_test_does_not()
-    {
-        await using var tests = await Series.StartAsync(() => new Connected());
-        var (fixture, server) = (tests.Fixture, tests.Fixture.GetServer<RabbitMqServer>());
-        await using var application = fixture.Application.Connection;
-        var channel = fixture.Application.Channel;
-
-        Assert.Equal("", await tests.RunAsync(async () =>
-        {
-            await channel.SendAsync("replies");
-            await channel.SendAsync("jobs");
-            await channel.ExchangeDeclareAsync("late", ExchangeType.Fanout);
-            await channel.QueueDeclareAsync("late-replies");
-            await channel.QueueBindAsync("late-replies", "late", "");
-        }));
-        Assert.Equal((0u, 1u), (await channel.MessageCountAsync("replies"), await channel.ConsumerCountAsync("jobs")));
-        await channel.BasicPublishAsync("late", "", mandatory: true, new byte[1]);
-        await channel.SendAsync("replies");
-        Assert.Equal(1u, await channel.MessageCountAsync("replies"));
-        await channel.QueueDeleteAsync("late-replies");
-
-        IConnection? forgotten = null;
-        var output = await tests.RunAsync(async () =>
-        {
-            forgotten = await server.ConnectAsync();
-            var ofTest = await forgotten.OpenChannelAsync();
-            await ofTest.QueueDeclareAsync("of-the-test");
-            await ofTest.BasicConsumeAsync("jobs", autoAck: false, new AsyncEventingBasicConsumer(ofTest));
-        });
-        Assert.Equal("[system] cleaned up after the test: connections that the test left open were closed", output);
-        Assert.Equal([new("jobs", 0), new("replies", 0)], await server.GetQueueLengthsAsync());
-        Assert.Equal((false, 1u), (forgotten!.IsOpen, await channel.ConsumerCountAsync("jobs")));
-
-        // Nothing but its start makes an application subscribe again.
-        output = await tests.RunAsync(() => channel.QueueDeleteAsync("jobs"));
-        Assert.Matches("slow reset of rabbitmq: queue 'jobs' .* has lost its consumers\n.*fresh topology", output);
-    }
 
     [Fact]
     public async Task Each_test_finds_the_messages_of_the_fixture()
@@ -99,22 +60,6 @@ public sealed class RabbitMqResetTests
         var arguments = new Dictionary<string, object?> { ["x-stream-offset"] = "first" };
         await channel.BasicConsumeAsync(stream, autoAck: false, consumerTag: "", arguments, consumer);
         return await first.Task.WaitAsync(TimeSpan.FromMinutes(1));
-    }
-
-    /// <summary>Its connection stands for an application that keeps running.</summary>
-    private sealed class Connected() : SystemFixture(new RabbitMqSpec())
-    {
-        public (IConnection Connection, IChannel Channel) Application { get; private set; }
-
-        protected override async Task OnStartedAsync(CancellationToken cancellationToken)
-        {
-            var connection = await GetServer<RabbitMqServer>().ConnectAsync();
-            var channel = await connection.OpenChannelAsync();
-            await channel.QueueDeclareAsync("replies", cancellationToken: cancellationToken);
-            await channel.DeclareAsync("jobs");
-            await channel.BasicConsumeAsync("jobs", autoAck: true, new AsyncEventingBasicConsumer(channel), cancellationToken);
-            Application = (connection, channel);
-        }
     }
 
     private sealed class Seeded() : SystemFixture(new RabbitMqSpec())

@@ -19,9 +19,9 @@ public sealed class Queues : TopologyFixture<RabbitMqSpec>
     }
 }
 
-/// <summary>One broker for several classes, because a start takes seconds.</summary>
+/// <summary>Two brokers for several classes, because a start takes seconds.</summary>
 [CollectionDefinition(nameof(Queues))]
-public sealed class SharedQueues : ICollectionFixture<Queues>;
+public sealed class SharedQueues : ICollectionFixture<Queues>, ICollectionFixture<ExistingRabbitMqTests.ForeignServer>;
 
 /// <summary>Tests that ask only for a virtual host of their own run in parallel.</summary>
 [Collection(nameof(Queues))]

@@ -52,8 +52,44 @@ public sealed class RabbitMqWorkerTests
             }
         })));
 
+        await AssertThatOnlyTheWorkerKeepsConsumersAndExclusiveQueuesAsync(tests);
+
+        // Nothing but its start makes an application subscribe again.
         var output = await tests.RunAsync(() => server.UseAsync(channel => channel.QueueDeleteAsync(fixture.Subscription)));
         Assert.Matches("slow reset of rabbitmq: queue 'amq.gen-.* has lost its consumers\n.*fresh topology", output);
+    }
+
+    private static async Task AssertThatOnlyTheWorkerKeepsConsumersAndExclusiveQueuesAsync(TestSeries<Worker> tests)
+    {
+        var (channel, server) = (tests.Fixture.Channel, tests.Fixture.GetServer<RabbitMqServer>());
+        Assert.Equal("", await tests.RunAsync(async () =>
+        {
+            await channel.SendAsync("replies");
+            await channel.SendAsync("mails");
+            await channel.ExchangeDeclareAsync("late", ExchangeType.Fanout);
+            await channel.QueueDeclareAsync("late-replies");
+            await channel.QueueBindAsync("late-replies", "late", "");
+        }));
+
+        Assert.Equal((0u, 1u), (await channel.MessageCountAsync("replies"), await channel.ConsumerCountAsync("mails")));
+        await channel.BasicPublishAsync("late", "", mandatory: true, new byte[1]);
+        await channel.SendAsync("replies");
+        Assert.Equal(1u, await channel.MessageCountAsync("replies"));
+        await channel.QueueDeleteAsync("late-replies");
+
+        IConnection? forgotten = null;
+        var output = await tests.RunAsync(async () =>
+        {
+            forgotten = await server.ConnectAsync();
+            var ofTest = await forgotten.OpenChannelAsync();
+            await ofTest.QueueDeclareAsync("forgotten");
+            await ofTest.BasicConsumeAsync("mails", autoAck: false, new AsyncEventingBasicConsumer(ofTest));
+        });
+
+        var lengths = await server.GetQueueLengthsAsync();
+        Assert.Equal("[system] cleaned up after the test: connections that the test left open were closed", output);
+        Assert.Equal((false, 0, 0), (lengths.ContainsKey("forgotten"), lengths["mails"], lengths["replies"]));
+        Assert.Equal((false, 1u), (forgotten!.IsOpen, await channel.ConsumerCountAsync("mails")));
     }
 
     private sealed class Worker() : SystemFixture(new RabbitMqSpec())
@@ -61,6 +97,8 @@ public sealed class RabbitMqWorkerTests
         private string? _news;
 
         public IConnection Connection { get; private set; } = null!;
+
+        public IChannel Channel { get; private set; } = null!;
 
         public string Subscription { get; private set; } = "";
 
@@ -112,6 +150,11 @@ public sealed class RabbitMqWorkerTests
                 await channel.BasicAckAsync(message.DeliveryTag, multiple: false, CancellationToken.None);
             };
             await channel.BasicConsumeAsync("payments", autoAck: false, paying, cancellationToken);
+
+            Channel = await Connection.OpenChannelAsync();
+            await Channel.QueueDeclareAsync("replies", cancellationToken: cancellationToken);
+            await Channel.DeclareAsync("mails");
+            await Channel.BasicConsumeAsync("mails", autoAck: true, new AsyncEventingBasicConsumer(Channel), cancellationToken);
 
             await SubscribeToNewsAsync();
             Subscription = await channel.QueueDeclareAsync(

@@ -63,7 +63,6 @@ public sealed class OptionDumpTests
     {
         await using var process = EmulatorProcess.Start("--emulator.version", version, "--dump-options");
         Assert.Equal(0, await process.WaitForExitAsync());
-        await process.WaitForEndOfOutputAsync();
         return JsonNode.Parse(string.Join('\n', process.Output))!.AsObject();
     }
 }

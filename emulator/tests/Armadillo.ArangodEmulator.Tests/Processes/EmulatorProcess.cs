@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Threading.Channels;
 using Armadillo.ArangodEmulator.Storage;
 using Armadillo.Testing;
 using Armadillo.Testing.Processes;
@@ -18,9 +17,10 @@ internal sealed class EmulatorProcess : IAsyncDisposable
 
     private readonly ScratchDirectory _outputs = new();
     private readonly IServerProcess _process;
-    private readonly Channel<string> _lines = Channel.CreateUnbounded<string>();
+    private readonly StreamReader _reader;
     private readonly List<string> _output = [];
-    private readonly Task _reading;
+    private string _unfinishedLine = "";
+    private int _linesSearched;
     private bool _disposed;
 
     private EmulatorProcess((string Name, string Value)[] variables, IEnumerable<string> arguments)
@@ -43,7 +43,7 @@ internal sealed class EmulatorProcess : IAsyncDisposable
                 StandardErrorPath = _outputs.At("stderr"),
             },
             CancellationToken.None).GetAwaiter().GetResult();
-        _reading = ReadAsync();
+        _reader = new(new FileStream(_outputs.At("stdout"), FileMode.OpenOrCreate, FileAccess.Read, FileShare.ReadWrite));
     }
 
     public int Id => _process.Identity.Pid;
@@ -56,6 +56,7 @@ internal sealed class EmulatorProcess : IAsyncDisposable
         {
             lock (_output)
             {
+                ReadOn();
                 return [.. _output];
             }
         }
@@ -77,11 +78,15 @@ internal sealed class EmulatorProcess : IAsyncDisposable
     public async Task<string> WaitForAsync(string text)
     {
         using var limit = new CancellationTokenSource(_patience);
-        await foreach (var line in _lines.Reader.ReadAllAsync(limit.Token))
+        for (var isLast = false; !isLast; await Task.WhenAny(_process.Exited, Task.Delay(_look)))
         {
-            if (line.Contains(text, StringComparison.Ordinal))
+            isLast = HasExited || limit.IsCancellationRequested;
+            for (var lines = Output; _linesSearched < lines.Count;)
             {
-                return line;
+                if (lines[_linesSearched++] is var line && line.Contains(text, StringComparison.Ordinal))
+                {
+                    return line;
+                }
             }
         }
 
@@ -101,9 +106,6 @@ internal sealed class EmulatorProcess : IAsyncDisposable
     public async Task<int> WaitForDeathAsync() =>
         (await WaitAsync()) is { Signal: { } signal } ? signal.Number : throw new InvalidOperationException($"the program left with {await WaitAsync()}");
 
-    /// <summary>An exit comes before the last lines have been read.</summary>
-    public Task WaitForEndOfOutputAsync() => _reading.WaitAsync(_patience);
-
     /// <summary>SIGKILL, and the end.</summary>
     public Task KillAsync()
     {
@@ -120,55 +122,28 @@ internal sealed class EmulatorProcess : IAsyncDisposable
             return;
         }
 
-        _disposed = true;
-        await _process.KillTreeAsync(CancellationToken.None);
+        // The emulator has no children, so nothing has to search all processes for them.
+        await _process.SignalAsync(ProcessSignal.Kill, CancellationToken.None);
         await _process.Exited;
-        await _reading;
+        lock (_output)
+        {
+            ReadOn();
+            _disposed = true;
+        }
+
+        _reader.Dispose();
         _outputs.Dispose();
     }
 
     private string Errors => File.ReadAllText(_outputs.At("stderr"));
 
-    private async Task ReadAsync()
+    private void ReadOn()
     {
-        await using var file = new FileStream(_outputs.At("stdout"), FileMode.OpenOrCreate, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        using var reader = new StreamReader(file);
-        var started = "";
-        while (true)
-        {
-            // Asked before reading: what comes after the exit is all there.
-            var last = HasExited;
-            var text = started + await reader.ReadToEndAsync();
-            var lines = text.Split('\n');
-            foreach (var line in lines.SkipLast(1))
-            {
-                Add(line);
-            }
-
-            started = lines[^1];
-            if (last)
-            {
-                break;
-            }
-
-            await Task.WhenAny(_process.Exited, Task.Delay(_look));
-        }
-
-        if (started.Length > 0)
-        {
-            Add(started);
-        }
-
-        _lines.Writer.Complete();
-    }
-
-    private void Add(string line)
-    {
-        lock (_output)
-        {
-            _output.Add(line);
-        }
-
-        _lines.Writer.TryWrite(line);
+        // Asked before reading: what comes after the exit is all there.
+        var isLast = HasExited;
+        var lines = (_unfinishedLine + (_disposed ? "" : _reader.ReadToEnd())).Split('\n');
+        var isWhole = isLast && lines[^1].Length > 0;
+        _output.AddRange(isWhole ? lines : lines[..^1]);
+        _unfinishedLine = isWhole ? "" : lines[^1];
     }
 }

@@ -213,7 +213,6 @@ public sealed class ExitCodeTableTests
         {
             await using var process = EmulatorProcess.Start(variables, SingleServer.Arguments(FreePorts.One(), Data(""), more));
             var code = await process.WaitForExitAsync();
-            await process.WaitForEndOfOutputAsync();
             LastOutput = process.Output;
             return code;
         }

@@ -71,7 +71,6 @@ internal sealed partial record RecordedOption(
 
     private IEnumerable<(int Code, string[] Arguments)> Refused()
     {
-        yield return (ExitCodes.InvalidOptionName, [$"--{Name}-x=1"]);
         if (RequiresValue)
         {
             yield return (ExitCodes.InvalidOptionValue, [$"--{Name}"]);

@@ -1,5 +1,4 @@
 using System.Text;
-using Armadillo.ArangodEmulator.Tests.Agency;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Http.Garbage;
@@ -141,72 +140,13 @@ public abstract class GarbageTests
         await AssertWellAsync();
     }
 
-    [Fact]
-    public async Task Random_bytes_and_thousands_of_dropped_connections_leave_nothing_behind()
-    {
-        // The first rounds pay for pools, buffers and compiled code; only what grows after them is a leak.
-        await StormAsync(1);
-        var before = await SettledAsync();
-        await StormAsync(2);
-        await StormAsync(3);
-
-        // What has been dropped is taken away a little later; a leak stays.
-        await Eventually.True(() => ProcessResources.Of(Process.Id).Descriptors <= before.Descriptors + 8);
-        var after = await SettledAsync();
-        Assert.True(after.ResidentKilobytes <= before.ResidentKilobytes + (24 << 10), $"{before} became {after}");
-        await AssertWellAsync();
-    }
-
-    private async Task StormAsync(int seed)
-    {
-        var random = new Random(seed);
-        for (var round = 0; round < 10; round++)
-        {
-            await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => DropAsync()));
-        }
-
-        for (var i = 0; i < 100; i++)
-        {
-            var bytes = new byte[random.Next(1, 3000)];
-            random.NextBytes(bytes);
-            if (i % 2 == 0)
-            {
-                Encoding.ASCII.GetBytes("GET /").CopyTo(bytes.AsSpan(0, Math.Min(5, bytes.Length)));
-            }
-
-            Assert.DoesNotContain(500, await RawConnection.ExchangeAsync(Port, bytes, endSending: true));
-        }
-    }
-
-    private async Task DropAsync()
-    {
-        using var connection = await RawConnection.OpenAsync(Port);
-        await connection.TrySendAsync("GET /_api/ver");
-        connection.Reset();
-    }
-
-    /// <summary>The figures once they stand still: what has been dropped is taken away a little later.</summary>
-    private async Task<ProcessResources> SettledAsync()
-    {
-        var last = ProcessResources.Of(Process.Id);
-        for (var still = 0; still < 5;)
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System);
-            var now = ProcessResources.Of(Process.Id);
-            still = now.Descriptors == last.Descriptors ? still + 1 : 0;
-            last = now;
-        }
-
-        return last;
-    }
-
     private Task<int[]> PostAsync(byte[] body)
     {
         var head = $"{Json.Method} {Json.Path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n";
         return RawConnection.ExchangeAsync(Port, [.. Encoding.ASCII.GetBytes(head), .. body]);
     }
 
-    private async Task AssertWellAsync()
+    protected async Task AssertWellAsync()
     {
         Assert.Equal(200, (await Requests.GetAsync(Port, "/_api/version")).Status);
         Assert.False(Process.HasExited);

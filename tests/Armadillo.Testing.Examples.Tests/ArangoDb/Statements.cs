@@ -6,7 +6,7 @@ namespace Examples.ArangoDb.Statements;
 
 public sealed class ExampleCluster : ClusterFixture
 {
-    protected override ClusterSpec Configure(ClusterSpec spec) => spec with { DbServers = 3, RotatableJwtSecret = true };
+    protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Agents = 3, DbServers = 3, RotatableJwtSecret = true };
 }
 
 public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : IClassFixture<ExampleCluster>

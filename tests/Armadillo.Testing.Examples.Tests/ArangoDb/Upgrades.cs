@@ -4,7 +4,7 @@ namespace Examples.ArangoDb.Upgrades;
 
 public sealed class OlderCluster : ClusterFixture
 {
-    protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Arangod.Emulator("3.11.14"), Agents = 1 };
+    protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Arangod.Emulator("3.11.14") };
 }
 
 public sealed class UpgradeTests(ArangoCluster cluster) : IClassFixture<OlderCluster>

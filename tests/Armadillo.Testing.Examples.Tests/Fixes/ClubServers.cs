@@ -6,7 +6,6 @@ using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Redis;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
-using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Examples.Fixes;
@@ -56,10 +55,6 @@ public sealed partial class ClubServers() : SystemFixture(
     /// <returns>409 if its last write has changed no row.</returns>
     public Task<HttpStatusCode> RunSqlAsync(string section, CancellationToken token, params (string Name, object Value)[] values) =>
         RunAsync(ListStatements(section).Where(statement => !IsDefinition(statement)), values, token);
-
-    /// <summary>Nothing works in the background, so each of the many waits for an idle system can be short.</summary>
-    protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromMilliseconds(50));
 
     private static bool IsDefinition(string statement) => statement.StartsWith("CREATE", StringComparison.Ordinal);
 

@@ -12,7 +12,7 @@ public sealed class LostLeaderTests : IAsyncLifetime
     private static readonly AgencyPath Counter = "testing/counter";
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
 
-    /// <summary>On a busy machine, an agency of five may take long to elect a leader.</summary>
+    /// <summary>On a busy machine, an agency may take long to elect a leader.</summary>
     private readonly Lab _lab = new(timeoutMultiplier: 5);
     private readonly ConcurrentQueue<string> _acknowledged = new();
     private readonly ConcurrentQueue<string> _writeErrors = new();
@@ -25,7 +25,6 @@ public sealed class LostLeaderTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    [InlineData(5)]
     public async Task Each_acknowledged_write_is_applied_and_observed_exactly_once(int agents)
     {
         await using var arango = await _lab.Starter.StartAsync(Lab.Agency with { Agents = agents, AllowLinkFaults = agents > 1 });

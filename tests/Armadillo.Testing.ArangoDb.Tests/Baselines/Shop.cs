@@ -146,11 +146,18 @@ internal static class Shop
         protected override Task OnStartedAsync(CancellationToken cancellationToken) => SeedAsync(Running);
     }
 
-    /// <summary>Does without the dump after each reset, for tests with another subject.</summary>
-    internal class Unverified : OnSingleServer
+    /// <summary>Has only the orders and the clerk, and no dump after each reset, for tests with another subject.</summary>
+    internal class Small : SingleServerFixture
     {
-        protected override void ConfigureServices(IServiceCollection services)
+        public ArangoTopology Running => GetServer<ArangoTopology>();
+
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
+
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {
+            await SendAsync(Running, """POST /_api/database {"name":"shop","users":[{"username":"clerk"}]}""");
+            await SendAsync(Running, """POST /_db/shop/_api/collection {"name":"orders"}""");
+            await SendAsync(Running, """POST /_db/shop/_api/document/orders [{"_key":"1"},{"_key":"2"}]""");
         }
     }
 

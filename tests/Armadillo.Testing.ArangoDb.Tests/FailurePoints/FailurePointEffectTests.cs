@@ -89,7 +89,7 @@ public sealed class FailurePointEffectTests
             () => lab.Starter.StartAsync(Lab.SingleServer with { Options = options.With("server.failure-point", "queueFull") }));
     }
 
-    private sealed class WithFailurePoints : Shop.Unverified
+    private sealed class WithFailurePoints : Shop.Small
     {
         protected override SingleServerSpec Configure(SingleServerSpec spec) =>
             base.Configure(spec) with { Options = StartupOptions.None.With("emulator.failure-tests", "true") };

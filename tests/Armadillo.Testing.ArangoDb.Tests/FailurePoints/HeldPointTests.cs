@@ -77,10 +77,10 @@ public sealed class HeldPointTests
     [Fact]
     public async Task A_point_of_a_class_holds_for_its_tests_and_for_no_other()
     {
-        await using var tests = new TestSeries<Shop.Unverified>(() => new());
+        await using var tests = new TestSeries<Shop.Small>(() => new());
         var fixture = tests.Fixture;
-        var broken = new ClassSeries<Shop.Unverified>(tests, "Broken");
-        var other = new ClassSeries<Shop.Unverified>(tests, "Other");
+        var broken = new ClassSeries<Shop.Small>(tests, "Broken");
+        var other = new ClassSeries<Shop.Small>(tests, "Other");
         await SetUpAsync(broken, fixture, () => fixture.FailurePoints.SetAsync(fixture.Server, InsertFails));
         await SetUpAsync(other, fixture, async () => Assert.True(await CanInsertAsync(fixture)));
 
@@ -98,9 +98,9 @@ public sealed class HeldPointTests
     [Fact]
     public async Task A_point_that_its_set_up_has_cleared_and_one_of_a_test_do_not_return()
     {
-        await using var tests = new TestSeries<Shop.Unverified>(() => new());
+        await using var tests = new TestSeries<Shop.Small>(() => new());
         var fixture = tests.Fixture;
-        var series = new ClassSeries<Shop.Unverified>(tests, "Briefly");
+        var series = new ClassSeries<Shop.Small>(tests, "Briefly");
         await SetUpAsync(series, fixture, async () =>
         {
             await using var point = await fixture.FailurePoints.SetAsync(fixture.Server, InsertFails);
@@ -123,9 +123,9 @@ public sealed class HeldPointTests
     [InlineData(false)]
     public async Task Only_its_handle_ends_the_point_of_a_class_for_the_later_tests(bool usesHandle)
     {
-        await using var tests = new TestSeries<Shop.Unverified>(() => new());
+        await using var tests = new TestSeries<Shop.Small>(() => new());
         var fixture = tests.Fixture;
-        var series = new ClassSeries<Shop.Unverified>(tests, "Recovering");
+        var series = new ClassSeries<Shop.Small>(tests, "Recovering");
         FailurePoint point = null!;
         await SetUpAsync(series, fixture, async () => point = await fixture.FailurePoints.SetAsync(fixture.Server, InsertFails));
 
@@ -186,7 +186,7 @@ public sealed class HeldPointTests
             spec with { Arangod = Lab.TestedArangod, Options = StartupOptions.None.With("server.failure-point", InsertFails) };
     }
 
-    private sealed class Recovered : Shop.Unverified
+    private sealed class Recovered : Shop.Small
     {
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {
@@ -195,7 +195,7 @@ public sealed class HeldPointTests
         }
     }
 
-    private sealed class Broken : Shop.Unverified
+    private sealed class Broken : Shop.Small
     {
         public FailurePoint Point { get; private set; } = null!;
 

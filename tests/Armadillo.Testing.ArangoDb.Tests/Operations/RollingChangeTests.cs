@@ -11,18 +11,18 @@ public sealed class RollingChangeTests : IAsyncLifetime
     private readonly Lab _lab = new();
     private ArangoCluster _cluster = null!;
 
-    public async Task InitializeAsync() =>
-        _cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Arangod = Arangod.Emulator("3.11.14"), DbServers = 3, Coordinators = 2 });
+    public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
     {
-        await _cluster.DisposeAsync();
+        await (_cluster?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _lab.DisposeAsync();
     }
 
     [Fact]
     public async Task A_rolling_upgrade_loses_no_writes()
     {
+        await StartAsync(agents: 3, dbServers: 3, coordinators: 2);
         Assert.Equal(["3.11.14"], await GetVersionsAsync());
         await SharedCluster.CreateCollectionAsync(_cluster, "written", shards: 3, copies: 2);
         using var end = new CancellationTokenSource();
@@ -50,6 +50,7 @@ public sealed class RollingChangeTests : IAsyncLifetime
     [Fact]
     public async Task A_downgrade_fails_with_the_servers_explanation()
     {
+        await StartAsync(agents: 1, dbServers: 2, coordinators: 1);
         var older = Arangod.Emulator("3.10.5");
 
         var crash = await Assert.ThrowsAsync<InstanceCrashedException>(() => _cluster.UpgradeAsync(older, _cluster.DbServers[1]));
@@ -61,6 +62,7 @@ public sealed class RollingChangeTests : IAsyncLifetime
     [Fact]
     public async Task Servers_join_and_leave_while_the_cluster_runs()
     {
+        await StartAsync(agents: 1, dbServers: 3, coordinators: 2);
         var dbServer = await _cluster.AddDbServerAsync();
         var coordinator = await _cluster.AddCoordinatorAsync(Newer);
 
@@ -81,6 +83,7 @@ public sealed class RollingChangeTests : IAsyncLifetime
     [Fact]
     public async Task A_server_starts_again_with_changed_options()
     {
+        await StartAsync(agents: 1, dbServers: 2, coordinators: 1);
         var server = _cluster.Coordinators[0];
 
         await server.RestartAsync(StartupOptions.None.With("log.level", "info", "requests=debug").With("http.keep-alive-timeout", "17"));
@@ -89,6 +92,9 @@ public sealed class RollingChangeTests : IAsyncLifetime
         Assert.Equal("DEBUG", (await server.GetAsync("/_admin/log/level"))["requests"]!.ToString());
         Assert.Equal(1, server.Instance.Plan.Arguments.Count(a => a.StartsWith("--http.keep-alive-timeout=", StringComparison.Ordinal)));
     }
+
+    private async Task StartAsync(int agents, int dbServers, int coordinators) => _cluster = await _lab.Starter.StartAsync(
+        Lab.Cluster with { Arangod = Arangod.Emulator("3.11.14"), Agents = agents, DbServers = dbServers, Coordinators = coordinators });
 
     private async Task<IEnumerable<string>> GetVersionsAsync() =>
         (await Task.WhenAll(_cluster.Servers.Select(s => s.GetAsync("/_api/version")))).Select(v => v["version"]!.ToString()).Distinct().Order();

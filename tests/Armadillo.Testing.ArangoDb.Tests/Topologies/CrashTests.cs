@@ -18,7 +18,7 @@ public sealed class CrashTests : IAsyncLifetime
     [Slow]
     public async Task A_crash_ends_pending_waits_and_requests_with_the_crash_report()
     {
-        var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { DbServers = 3 });
+        var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1, DbServers = 3 });
         await using var disposal = cluster;
         var victim = cluster.DbServers[0];
         await cluster.DbServers[1].SuspendAsync();

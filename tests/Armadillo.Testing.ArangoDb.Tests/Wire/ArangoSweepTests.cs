@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Sweeps;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Wire;
 
@@ -250,6 +251,10 @@ public sealed class ObservedShop : IAsyncLifetime
     {
         protected override SingleServerSpec Configure(SingleServerSpec spec) =>
             spec with { Arangod = Lab.TestedArangod };
+
+        /// <summary>Nothing works in the background, so each of the many waits for an idle system can be short.</summary>
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromMilliseconds(50));
 
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {

@@ -6,7 +6,8 @@ namespace Armadillo.Testing.Sweeps.Tests;
 /// <summary>Failure points at the requests of an application that polls and retries, as a process.</summary>
 [Needs("postgres")]
 [Slow]
-public sealed class ProcessRequestPointTests(BusyShop shop, TestDatabase database) : IClassFixture<BusyShop>
+[Collection(nameof(BusyShop))]
+public sealed class ProcessRequestPointTests(BusyShop shop, TestDatabase database)
 {
     [Fact]
     public async Task The_application_retries_failed_commits_beside_its_heartbeat()
@@ -56,7 +57,8 @@ public sealed class ProcessRequestPointTests(BusyShop shop, TestDatabase databas
 /// <summary>The same for an application in the test process.</summary>
 [Needs("postgres")]
 [Slow]
-public sealed class HostedRequestPointTests(Backend backend, TestDatabase database) : IClassFixture<Backend>
+[Collection(nameof(Backend))]
+public sealed class HostedRequestPointTests(Backend backend, TestDatabase database)
 {
     [Fact]
     public async Task The_resilience_handler_retries_a_call_to_another_application()

@@ -4,7 +4,8 @@ using Armadillo.Testing.SweptProgram;
 namespace Armadillo.Testing.Sweeps.Tests;
 
 [Slow]
-public sealed class HousekeepingTests(BusyShop shop, TestDatabase database) : IClassFixture<BusyShop>
+[Collection(nameof(BusyShop))]
+public sealed class HousekeepingTests(BusyShop shop, TestDatabase database)
 {
     [Fact]
     public async Task Heartbeats_polls_and_the_effects_of_other_applications_add_no_points()

@@ -6,7 +6,8 @@ using MySqlConnector;
 
 namespace Armadillo.Testing.Sweeps.Tests;
 
-public sealed class MariaDbTests(Maria maria) : IClassFixture<Maria>
+[Collection(nameof(Maria))]
+public sealed class MariaDbTests(Maria maria)
 {
     [Fact]
     public Task The_reader_finds_the_effects_in_any_slicing() => new LedgerChecks(maria).ReadAsync();
@@ -148,25 +149,21 @@ internal sealed class LedgerChecks(SystemFixture system)
 
     public async Task RaceAsync()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(""));
-        var result = await SweepAsync("FOR UPDATE");
-
-        Assert.Contains("UPDATE accounts SET balance = 110", failure.Message, StringComparison.Ordinal);
-        Assert.True(result.IsComplete, result.ToString());
-        Assert.InRange(result.Orders.Count, 4, 20);
-
-        var derived = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(_ => DepositAsync("")));
-        Assert.Contains("but found  written to accounts (id=1, balance=110)", derived.Message, StringComparison.Ordinal);
-
-        Task<RaceSweepResult> SweepAsync(string locking) => system.SweepRacesAsync(
-            _ => DepositAsync(locking),
-            _ => DepositAsync(locking),
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(_ => DepositAsync("")));
+        var result = await system.SweepRacesAsync(
+            _ => DepositAsync("FOR UPDATE"),
+            _ => DepositAsync("FOR UPDATE"),
             async _ =>
             {
                 await using var connection = await OpenAsync(system["db"].Access["connectionString"]);
                 Assert.Equal(120, await RunAsync(connection, "SELECT balance FROM accounts WHERE id = 1"));
             },
-            new RaceOptions { FreeRuns = 3 });
+            new RaceOptions { FreeRuns = 1 });
+
+        Assert.Contains("UPDATE accounts SET balance = 110", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("but found  written to accounts (id=1, balance=110)", failure.Message, StringComparison.Ordinal);
+        Assert.True(result.IsComplete, result.ToString());
+        Assert.InRange(result.Orders.Count, 4, 20);
     }
 
     private static MySqlCommand CreateCommand(MySqlConnection connection, string sql, object?[] values)

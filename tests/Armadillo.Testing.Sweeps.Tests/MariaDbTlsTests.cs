@@ -8,7 +8,8 @@ namespace Armadillo.Testing.Sweeps.Tests;
 
 [Needs("mariadbd")]
 [Slow]
-public sealed class MariaDbTlsTests(Maria maria) : IClassFixture<Maria>
+[Collection(nameof(Maria))]
+public sealed class MariaDbTlsTests(Maria maria)
 {
     [Fact]
     public void An_observed_server_offers_no_TLS() => Assert.Contains("--skip-ssl", maria["db"].Plan.Arguments);

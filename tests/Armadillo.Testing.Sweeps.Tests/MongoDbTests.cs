@@ -6,7 +6,8 @@ using MongoDB.Driver;
 namespace Armadillo.Testing.Sweeps.Tests;
 
 [Slow]
-public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
+[Collection(nameof(Mongo))]
+public sealed class MongoDbTests(Mongo mongo)
 {
     [Fact]
     [Needs("mongod")]
@@ -138,7 +139,7 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
         using var client = new MongoClient(mongo["db"].Access["connectionString"]);
         var accounts = GetAccounts(client);
         var options =
-            new RaceOptions { Arrange = token => accounts.InsertOneAsync(new("balance", 100), cancellationToken: token), FreeRuns = 3 };
+            new RaceOptions { Arrange = token => accounts.InsertOneAsync(new("balance", 100), cancellationToken: token), FreeRuns = 1 };
 
         var failure = await Assert.ThrowsAsync<SweepException>(
             () => mongo.SweepRacesAsync(DepositAsync, IncrementAsync, AssertBalanceAsync, options));

@@ -4,9 +4,6 @@ using StackExchange.Redis;
 
 namespace Armadillo.Testing.Sweeps.Tests;
 
-[ObserveConnections]
-public sealed class Ledger() : SystemFixture(Schema.Database);
-
 /// <summary>Its server has the same name as that of <see cref="Ledger"/>.</summary>
 [ObserveConnections]
 public sealed class BalanceCache() : SystemFixture(new RedisSpec { Name = "db" });

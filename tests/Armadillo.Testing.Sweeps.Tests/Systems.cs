@@ -71,10 +71,6 @@ public sealed class Messenger() : SystemFixture(
     new RabbitMqSpec { Name = "queue" },
     new ApplicationSpec<Store>("web") { Environment = { ["Queue"] = "{queue:url}" } });
 
-/// <summary>The classes that need a broker share one, because it takes seconds to start.</summary>
-[CollectionDefinition(nameof(Messenger))]
-public sealed class WithMessenger : ICollectionFixture<Messenger>;
-
 /// <summary>The servers of an application in the test process.</summary>
 [ObserveConnections]
 public sealed class Backend() : SystemFixture(Schema.Database, Schema.Application("payments"))
@@ -83,6 +79,9 @@ public sealed class Backend() : SystemFixture(Schema.Database, Schema.Applicatio
         .UseSetting("Db", this["db"].Access["connectionString"])
         .UseSetting("Payments", this["payments"].Access["url"]));
 }
+
+[ObserveConnections]
+public sealed class Ledger() : SystemFixture(Schema.Database);
 
 [ObserveConnections]
 public sealed class Stores() : SystemFixture(
@@ -100,3 +99,22 @@ public sealed class MySql() : SystemFixture(
 
 [ObserveConnections]
 public sealed class Mongo() : SystemFixture(new MongoDbSpec { Name = "db" });
+
+// Equal system fixtures do not share their servers by themselves.
+[CollectionDefinition(nameof(BusyShop))]
+public sealed class WithBusyShop : ICollectionFixture<BusyShop>;
+
+[CollectionDefinition(nameof(Messenger))]
+public sealed class WithMessenger : ICollectionFixture<Messenger>;
+
+[CollectionDefinition(nameof(Backend))]
+public sealed class WithBackend : ICollectionFixture<Backend>;
+
+[CollectionDefinition(nameof(Stores))]
+public sealed class WithStores : ICollectionFixture<Stores>;
+
+[CollectionDefinition(nameof(Maria))]
+public sealed class WithMaria : ICollectionFixture<Maria>;
+
+[CollectionDefinition(nameof(Mongo))]
+public sealed class WithMongo : ICollectionFixture<Mongo>;

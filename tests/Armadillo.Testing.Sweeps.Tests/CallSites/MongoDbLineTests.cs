@@ -4,7 +4,8 @@ using MongoDB.Driver;
 
 namespace Armadillo.Testing.Sweeps.Tests.CallSites;
 
-public sealed class MongoDbLineTests(Mongo mongo) : IClassFixture<Mongo>
+[Collection(nameof(Mongo))]
+public sealed class MongoDbLineTests(Mongo mongo)
 {
     private readonly SentLines _lines = new(mongo);
 

@@ -124,7 +124,8 @@ public abstract class SqlLineTests : IDisposable
     });
 }
 
-public sealed class MariaDbLineTests(Maria maria) : SqlLineTests(maria, text => new MySqlDataSource(text)), IClassFixture<Maria>
+[Collection(nameof(Maria))]
+public sealed class MariaDbLineTests(Maria maria) : SqlLineTests(maria, text => new MySqlDataSource(text))
 {
     [Fact]
     public Task A_commit_has_its_line() => Lines.AssertSendersAsync(async () =>

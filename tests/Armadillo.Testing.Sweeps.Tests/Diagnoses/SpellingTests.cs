@@ -2,8 +2,8 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Armadillo.Testing.Sweeps.Tests.Diagnoses;
 
-[Needs("postgres", "redis-server")]
-public sealed class SpellingTests(Stores stores) : IClassFixture<Stores>
+[Needs("postgres")]
+public sealed class SpellingTests(Ledger system) : IClassFixture<Ledger>
 {
     [Theory]
     [InlineData("TagWith")]
@@ -12,12 +12,12 @@ public sealed class SpellingTests(Stores stores) : IClassFixture<Stores>
     [InlineData("80 columns")]
     public async Task A_lost_update_has_its_kind_and_its_fix_however_the_read_is_spelled(string spelling)
     {
-        var options = new DbContextOptionsBuilder().UseNpgsql(stores["db"].Access["connectionString"]).Options;
+        var options = new DbContextOptionsBuilder().UseNpgsql(system["db"].Access["connectionString"]).Options;
         var columns = Enumerable.Range(0, 80).Select(number => $"balance AS one_of_the_many_columns_{number}");
         var wide = $"SELECT {string.Join(", ", columns)}, id, balance FROM accounts WHERE id = 1";
 
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => stores.SweepRacesAsync(DepositAsync, new RaceOptions { FreeRuns = 0 }));
+            () => system.SweepRacesAsync(DepositAsync, new RaceOptions { FreeRuns = 0 }));
 
         Assert.StartsWith("Lost update of accounts.balance", failure.Message, StringComparison.Ordinal);
         Assert.Contains("Fix: let the database compute the value", failure.Message, StringComparison.Ordinal);

@@ -4,7 +4,8 @@ using Armadillo.Testing.Redis;
 
 namespace Armadillo.Testing.Sweeps.Tests.Effects;
 
-public sealed class LostResponseTests(Backend backend, TestDatabase database) : IClassFixture<Backend>
+[Collection(nameof(Backend))]
+public sealed class LostResponseTests(Backend backend, TestDatabase database)
 {
     private static readonly SweepOptions _options = new() { RecoveryTimeout = TimeSpan.Zero };
 

@@ -5,7 +5,8 @@ using StackExchange.Redis;
 
 namespace Armadillo.Testing.Sweeps.Tests.Races;
 
-public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
+[Collection(nameof(Stores))]
+public sealed class RaceSweepTests(Stores stores, TestDatabase database)
 {
     [Fact]
     public async Task A_lost_update_is_shown_side_by_side_and_its_order_replays_it()

@@ -9,12 +9,12 @@ using Npgsql;
 namespace Armadillo.Testing.Sweeps.Tests.Races;
 
 /// <summary>Reaches the kit's server as a server without a kit, whose protocol is unknown.</summary>
-[Needs("postgres", "redis-server")]
-public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
+[Needs("postgres")]
+public sealed class TurnTests(Ledger system) : IClassFixture<Ledger>
 {
     private static readonly RaceOptions _options = new() { MaxOrders = 5, FreeRuns = 1 };
 
-    private string DirectConnectionString => stores["db"].Plan.DirectAccess["connectionString"];
+    private string DirectConnectionString => system["db"].Plan.DirectAccess["connectionString"];
 
     [Fact]
     public async Task A_lost_update_is_found_by_turns_and_replayed_and_a_wait_for_a_lock_lets_the_other_go_on()
@@ -146,7 +146,7 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
     [InlineData(";sslmode=Prefer", "")]
     public async Task A_known_protocol_is_kept_readable_unless_the_connection_string_has_chosen(string choice, string added)
     {
-        var undecided = $"Host=127.0.0.1;Port={stores["db"].Endpoint!.Port}{choice}";
+        var undecided = $"Host=127.0.0.1;Port={system["db"].Endpoint!.Port}{choice}";
         await using var module = await StartAsync(DescribeDatabase(undecided) with { Protocol = new PostgresProtocol() });
 
         Assert.EndsWith($"{module["db"].ClientEndpoint!.Port}{choice}{added}", module["db"].Access["connectionString"]);
@@ -205,7 +205,7 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
 
     private CallbackServerSpec DescribeDatabase(string connectionString, string reset = "UPDATE accounts SET balance = 100")
     {
-        var server = new StartedServer("127.0.0.1", stores["db"].Endpoint!.Port)
+        var server = new StartedServer("127.0.0.1", system["db"].Endpoint!.Port)
         {
             Values = new Dictionary<string, string> { ["connectionString"] = connectionString },
             Reset = _ => ExecuteAsync(reset),

@@ -8,7 +8,8 @@ namespace Armadillo.Testing.Sweeps.Tests.Readers;
 /// Sends random requests. Whenever a second connection sees other data afterwards, the reader must have reported an effect.
 /// </summary>
 [Slow]
-public sealed class EffectOracleTests(Stores postgres, Maria maria) : IClassFixture<Stores>, IClassFixture<Maria>
+[Collection(nameof(Maria))]
+public sealed class EffectOracleTests(Ledger postgres, Maria maria) : IClassFixture<Ledger>
 {
     private const int RequestCount = 600;
 

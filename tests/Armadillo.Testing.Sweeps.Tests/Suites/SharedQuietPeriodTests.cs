@@ -10,8 +10,8 @@ public sealed class WithoutOtherApplications;
 
 /// <summary>The undisturbed runs of a suite's sweep may share one quiet period only if no action leaves work behind.</summary>
 [Collection(nameof(WithoutOtherApplications))]
-[Needs("postgres", "redis-server")]
-public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database) : IClassFixture<Stores>, IAsyncLifetime
+[Needs("postgres")]
+public sealed class SharedQuietPeriodTests(Ledger system, TestDatabase database) : IClassFixture<Ledger>, IAsyncLifetime
 {
     private const string LateWrite = "INSERT INTO lines DEFAULT VALUES";
 
@@ -118,7 +118,7 @@ public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database)
     }
 
     private SweepHost CreateHost() =>
-        new(new SweptServers([new SweptFixture(stores.Topology, "stores")]), ResetAsync, _ => { }, CancellationToken.None)
+        new(new SweptServers([new SweptFixture(system.Topology, "stores")]), ResetAsync, _ => { }, CancellationToken.None)
         {
             AdviceOnObserving = "",
             Invariant = null,
@@ -129,6 +129,6 @@ public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database)
     private async Task ResetAsync(CancellationToken cancellationToken)
     {
         await _duringReset();
-        await stores.ResetAsync(cancellationToken);
+        await system.ResetAsync(cancellationToken);
     }
 }

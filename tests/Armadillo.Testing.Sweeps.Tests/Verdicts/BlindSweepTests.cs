@@ -4,7 +4,7 @@ using Npgsql;
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 /// <summary>Blind spots and serial orders in whole sweeps.</summary>
-public sealed class BlindSweepTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
+public sealed class BlindSweepTests(Ledger system, TestDatabase database) : IClassFixture<Ledger>
 {
     private static readonly RaceOptions _races = new() { FreeRuns = 0 };
 
@@ -14,9 +14,9 @@ public sealed class BlindSweepTests(Stores stores, TestDatabase database) : ICla
         var amount = 1000;
         var options = _races with { Arrange = _ => Task.FromResult(amount += 1111) };
 
-        var result = await stores.SweepRacesAsync(DepositAsync, options);
+        var result = await system.SweepRacesAsync(DepositAsync, options);
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => stores.SweepRacesAsync(DepositAsync, options with { FailOnBlindSpots = true, MaxOrders = 3 }));
+            () => system.SweepRacesAsync(DepositAsync, options with { FailOnBlindSpots = true, MaxOrders = 3 }));
 
         Assert.StartsWith(
             "The result equals that of a serial order, apart from 1 blind spot (accounts.balance: use fixed test data or an invariant),",
@@ -45,9 +45,9 @@ public sealed class BlindSweepTests(Stores stores, TestDatabase database) : ICla
         };
 
         var failure =
-            await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(token => ChargeAsync(2, token), options));
+            await Assert.ThrowsAsync<SweepException>(() => system.SweepLostResponsesAsync(token => ChargeAsync(2, token), options));
         var summaries = new List<SweepSummary>();
-        var correct = await stores.SweepLostResponsesAsync(token => ChargeAsync(1, token), options with { OnSummary = summaries.Add });
+        var correct = await system.SweepLostResponsesAsync(token => ChargeAsync(1, token), options with { OnSummary = summaries.Add });
 
         Assert.Matches(@"but found +written to charges \(key=\*1 \(from bookings #", failure.Message);
         Assert.Empty(Assert.Single(summaries).BlindSpots);
@@ -73,7 +73,7 @@ public sealed class BlindSweepTests(Stores stores, TestDatabase database) : ICla
     [InlineData("NOTIFY*", 0)]
     public async Task A_notification_is_a_blind_spot_until_Ignore_names_it(string? pattern, int count)
     {
-        var points = await stores.SweepLostResponsesAsync(
+        var points = await system.SweepLostResponsesAsync(
             token => database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; NOTIFY orders", cancellationToken: token),
             new SweepOptions { RecoveryTimeout = TimeSpan.Zero, Ignore = pattern is null ? [] : [pattern] });
 
@@ -91,7 +91,7 @@ public sealed class BlindSweepTests(Stores stores, TestDatabase database) : ICla
         var guest = "ann";
         var options = _races with { Output = line => guest = line.Contains(step, StringComparison.Ordinal) ? "bob and cy" : "ann" };
 
-        var result = await stores.SweepRacesAsync(
+        var result = await system.SweepRacesAsync(
             async token =>
             {
                 await database.CountAsync("bookings");

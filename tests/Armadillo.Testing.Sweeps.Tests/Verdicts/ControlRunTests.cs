@@ -7,7 +7,8 @@ namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 /// <summary>What controls show only on real servers.</summary>
 [Slow]
-public sealed class ControlRunTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
+[Collection(nameof(Stores))]
+public sealed class ControlRunTests(Stores stores, TestDatabase database)
 {
     private static readonly RaceOptions _races = new() { FreeRuns = 0 };
     private static readonly SweepOptions _failures = new() { RecoveryTimeout = TimeSpan.Zero };

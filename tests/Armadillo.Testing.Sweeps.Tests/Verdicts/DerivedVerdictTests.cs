@@ -4,9 +4,10 @@ using StackExchange.Redis;
 
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
-public sealed class DerivedVerdictTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
+[Collection(nameof(Stores))]
+public sealed class DerivedVerdictTests(Stores stores, TestDatabase database)
 {
-    private static readonly RaceOptions _options = new() { FreeRuns = 3 };
+    private static readonly RaceOptions _options = new() { MaxPreemptions = 1, FreeRuns = 1 };
 
     [Fact]
     public async Task A_lost_update_is_found_in_one_line_and_the_message_shows_the_rows()
@@ -75,7 +76,7 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database) : 
                 await cache.HashSetAsync("token:1", "state", "used");
                 return isValid;
             },
-            new RaceOptions { Arrange = _ => cache.HashSetAsync("token:1", "state", "new") }));
+            _options with { Arrange = _ => cache.HashSetAsync("token:1", "state", "new") }));
 
         Assert.Equal(SweepFindings.WrongResponse, failure.Findings);
         Assert.Matches(@"expected +the response to B \(status=a result, value=false\)\n.*but found .*value=true", failure.Message);

@@ -21,12 +21,13 @@ public sealed class PromiseTests
             : Specification.OfCopies(run => Create(run, [201, null]), run => Create(run, [201, 409]));
         var accepted = Create(3, actionCount == 1 ? [201] : [409, 201]);
         var masked = specification.Summarize(accepted).Masked;
+        var allowed = specification.Allowed;
         var (count, silent) = (0, new List<string>());
 
         foreach (var (description, field, changed) in ListChanges(accepted))
         {
             count++;
-            if (specification.Judge(changed).IsExact && !masked.Contains(field))
+            if (!masked.Contains(field) && new Judge(allowed, specification.Rules).Decide(changed).IsExact)
             {
                 silent.Add(description);
             }

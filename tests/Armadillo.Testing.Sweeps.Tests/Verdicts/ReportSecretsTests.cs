@@ -87,22 +87,22 @@ public sealed class ReportSecretsTests
     }
 }
 
-[Needs("postgres", "redis-server")]
-public sealed class ReportedSecretTests(Stores stores) : IClassFixture<Stores>
+[Needs("postgres")]
+public sealed class ReportedSecretTests(Ledger system) : IClassFixture<Ledger>
 {
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_secret_that_only_a_correct_row_gives_away_is_in_no_message_diagram_or_event(bool isRace)
     {
-        await using var source = NpgsqlDataSource.Create(stores["db"].Access["connectionString"]);
+        await using var source = NpgsqlDataSource.Create(system["db"].Access["connectionString"]);
         var secret = string.Join('\n', Enumerable.Repeat("open sesame", 30));
 
         var failure = await Assert.ThrowsAsync<SweepException>(() => isRace
-            ? (Task)stores.SweepRacesAsync(DepositAsync, new RaceOptions { FreeRuns = 0 })
-            : stores.SweepLostResponsesAsync(DepositAsync, new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+            ? (Task)system.SweepRacesAsync(DepositAsync, new RaceOptions { FreeRuns = 0 })
+            : system.SweepLostResponsesAsync(DepositAsync, new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
 
-        var files = Directory.GetFiles(stores.Topology.Workspace.Directory, "sweep-*").Select(File.ReadAllText);
+        var files = Directory.GetFiles(system.Topology.Workspace.Directory, "sweep-*").Select(File.ReadAllText);
         var report = failure.Message + failure.DrawRuns?.Invoke() + string.Concat(files);
         Assert.Contains("green tea", report, StringComparison.Ordinal);
         Assert.DoesNotContain("sesame", report, StringComparison.Ordinal);

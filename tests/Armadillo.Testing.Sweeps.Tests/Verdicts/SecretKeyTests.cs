@@ -3,7 +3,8 @@ using StackExchange.Redis;
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 /// <summary>The group of a Redis key is rewritten, and then serves as the name of a table.</summary>
-public sealed class SecretKeyTests(Stores stores) : IClassFixture<Stores>
+[Collection(nameof(Stores))]
+public sealed class SecretKeyTests(Stores stores)
 {
     private static readonly string[] _keys =
         [Stores.Password, $"{Stores.Password}:1", $"hook:{Stores.Password}", $"hook-{Stores.Password}", $"hook_{Stores.Password}_sent"];

@@ -1,9 +1,7 @@
 namespace Armadillo.Testing.SuiteSweeps.Tests;
 
-public class HabitRun() : SweptRun("Armadillo.Testing.XunitV3.SuiteScenarios", "lost-responses")
+public class HabitRun() : ProgramRun("lost-responses", "*.Habits.Sends")
 {
-    protected override string Filter => "FullyQualifiedName~Scenarios.Habits.Sends";
-
     /// <summary>An entry as earlier releases have written it.</summary>
     protected override string Accepted => """
         [{ "route": "PUT /jar", "sweep": "lost-responses", "finding": "WrongData with 500; jars has a change of beans too many",
@@ -17,6 +15,8 @@ public class HabitRun() : SweptRun("Armadillo.Testing.XunitV3.SuiteScenarios", "
 /// <summary>The same run with the lines that its report offers.</summary>
 public sealed class QuietHabitRun : HabitRun
 {
+    protected override string Routes => "POST /visit/notes;POST /visit/purchases;POST /logged;POST /stamped;PUT /jar";
+
     protected override string Accepted => "[]";
 
     protected override IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>(base.Variables)
@@ -30,19 +30,21 @@ public sealed class QuietHabitRun : HabitRun
 public sealed class HabitTests(HabitRun run, QuietHabitRun quiet) : IClassFixture<HabitRun>, IClassFixture<QuietHabitRun>
 {
     [Theory]
-    [InlineData("POST /visit/beans", "needs retry", "passed")]
     [InlineData("POST /visit/notes", "needs retry", "passed")]
     [InlineData("POST /visit/purchases", "wrong data", "wrong data")]
     [InlineData("POST /logged", "wrong data", "passed")]
     [InlineData("POST /stamped", "needs retry", "passed")]
-    [InlineData("POST /refresh", "passed", "passed")]
     [InlineData("PUT /jar", "accepted", "needs retry")]
     public void The_offered_lines_remove_the_noise_and_keep_the_bug(string route, string before, string after) =>
         Assert.Equal((before, after), (run.GetVerdict(route), quiet.GetVerdict(route)));
 
     [Fact]
+    public void A_read_that_a_worker_makes_only_once_is_no_finding() => Assert.Equal("passed", run.GetVerdict("POST /refresh"));
+
+    [Fact]
     public void The_write_of_a_filter_is_one_finding_beside_the_bug_of_a_route()
     {
+        Assert.Equal("needs retry", run.GetVerdict("POST /visit/beans"));
         Assert.Contains("has 4 findings", run.Output, StringComparison.Ordinal);
         Assert.Contains("one cause on 3 routes: write to people.seen", run.Output, StringComparison.Ordinal);
     }

@@ -15,10 +15,8 @@ public sealed class IgnoreOfferTests(IgnoreOfferTests.ConfiguredRun run) : IClas
         "\"SweepIgnore\": [\"people.seen\", \"people.stamp\"]",
         run.Output.Split('\n', StringSplitOptions.TrimEntries).First(text => text.StartsWith("\"SweepIgnore", StringComparison.Ordinal)));
 
-    public sealed class ConfiguredRun() : SweptRun("Armadillo.Testing.XunitV3.SuiteScenarios", "races,lost-responses")
+    public sealed class ConfiguredRun() : ProgramRun("races,lost-responses", "*.Habits.Only_visits_or_stamps")
     {
-        protected override string Filter => "FullyQualifiedName~Scenarios.Habits";
-
         protected override string Routes => "GET *;POST /mapped/export;POST /stamped";
 
         protected override IReadOnlyDictionary<string, string> Variables

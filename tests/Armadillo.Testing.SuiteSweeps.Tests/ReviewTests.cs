@@ -13,7 +13,7 @@ public sealed class ReviewTests : IDisposable
         var path = Path.Combine(_directory, "accepted.json");
 
         var first = await RunAsync(path);
-        Assert.True(first.ExitCode == 1, first.Output);
+        Assert.True(first.ExitCode == 2, first.Output);
         var written = await File.ReadAllTextAsync(path);
         Assert.Matches("\"races\".*counters differs in a\"", written);
         Assert.Matches("\"races\".*counters differs in b\"", written);
@@ -43,10 +43,8 @@ public sealed class ReviewTests : IDisposable
         }
     }
 
-    private sealed class WritingRun(string path) : SweptRun("Armadillo.Testing.XunitV3.SuiteScenarios", "races,lost-responses")
+    private sealed class WritingRun(string path) : ProgramRun("races,lost-responses", "*.Has_one_bug_behind_another")
     {
-        protected override string Filter => "FullyQualifiedName~Has_one_bug_behind_another";
-
         protected override string Routes => "POST /gap/either";
 
         protected override IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>(base.Variables)

@@ -6,14 +6,12 @@ namespace Armadillo.Testing.SuiteSweeps.Tests;
 /// <summary>Runs one test of a suite with each runner, and looks at what fails.</summary>
 public sealed partial class RunnerTests : IDisposable
 {
-    private const string XunitV3 = "Armadillo.Testing.XunitV3.SuiteScenarios";
-
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("armadillo-suite-");
     private string _shard = "";
 
     [Theory]
     [InlineData(SweptRun.Sample, "FullyQualifiedName~A_new_member_can_be_found")]
-    [InlineData(XunitV3, "FullyQualifiedName~Writes_to_memory")]
+    [InlineData(SweptRun.XunitV3, "FullyQualifiedName~Writes_to_memory")]
     public async Task With_VSTest_sweeping_nothing_fails_the_run_and_no_test(string project, string filter)
     {
         var (exitCode, output) = await RunAsync(TestPlatform.VSTest, project, "POST /none", "--filter", filter);
@@ -25,7 +23,7 @@ public sealed partial class RunnerTests : IDisposable
 
     [Theory]
     [InlineData(SweptRun.NUnit, "--filter", "Name=Ships")]
-    [InlineData(XunitV3, "--filter-method", "*.Writes_to_memory")]
+    [InlineData(SweptRun.XunitV3, "--filter-method", "*.Writes_to_memory")]
     public async Task With_the_testing_platform_sweeping_nothing_fails_the_run_and_no_test(string project, string option, string filter)
     {
         var (exitCode, output) = await RunAsync(TestPlatform.Program, project, "POST /none", option, filter);
@@ -41,7 +39,7 @@ public sealed partial class RunnerTests : IDisposable
         _shard = "2/2";
 
         var (exitCode, output) = await RunAsync(
-            TestPlatform.Program, XunitV3, "POST /pg/login", "--filter-method", "*.Logs_in", "*.Confirms");
+            TestPlatform.Program, SweptRun.XunitV3, "POST /pg/login", "--filter-method", "*.Logs_in", "*.Confirms");
 
         Assert.True(exitCode == 2, output);
         Assert.Matches(@"(?s)dotnet run -- --filter-method '[\w.]+\.OnPostgres\.Logs_in'.*total: 2\s+failed: 1\s", output);

@@ -7,11 +7,12 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.SuiteSweeps.Tests;
 
-/// <summary>A real <c>dotnet test</c> of a suite with the setting Sweep.</summary>
-public abstract partial class SweptRun(string project, string sweep) : SuiteRun(project)
+/// <summary>A real run of a suite with the setting Sweep.</summary>
+public abstract partial class SweptRun(string project, string sweep, params IReadOnlyList<string> arguments) : SuiteRun(project, arguments)
 {
     public const string Sample = "../samples/SuiteSweep/Club.Tests";
     public const string NUnit = "Armadillo.Testing.NUnit.SuiteScenarios";
+    public const string XunitV3 = "Armadillo.Testing.XunitV3.SuiteScenarios";
 
     public string Page => File.ReadAllText(Path.Combine(Root, "sweep-report.html"));
 
@@ -44,4 +45,11 @@ public abstract partial class SweptRun(string project, string sweep) : SuiteRun(
 
     [GeneratedRegex(" {2,}")]
     private static partial Regex Columns();
+}
+
+/// <summary>Runs some methods of the xUnit v3 suite as a program, which starts four processes fewer than <c>dotnet test</c>.</summary>
+public abstract class ProgramRun(string sweep, string methods) : SweptRun(XunitV3, sweep, "--filter-method", methods)
+{
+    public override TestPlatform Platform =>
+        TestPlatform.Program with { Report = ["--no-ansi", "--report-xunit-trx", "--report-xunit-trx-filename", "run.trx"] };
 }

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.SuiteSweeps.Tests;
 
-public sealed class XunitV3Run() : SweptRun("Armadillo.Testing.XunitV3.SuiteScenarios", "races")
+public sealed class XunitV3Run() : SweptRun(XunitV3, "races")
 {
-    protected override string Filter => "FullyQualifiedName!~Scenarios.Habits";
+    protected override string Filter => "FullyQualifiedName!~Scenarios.Habits&FullyQualifiedName!~Has_one_bug_behind_another";
 }
 
 /// <summary>Sweeps an xUnit v3 suite with parallel classes on three kinds of server.</summary>

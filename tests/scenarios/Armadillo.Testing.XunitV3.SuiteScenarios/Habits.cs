@@ -105,7 +105,8 @@ public sealed class Habits(TestDatabase database) : IClassFixture<Pantry>, IAsyn
     [InlineData("GET", "/visit/stock")]
     [InlineData("GET", "/visit/export")]
     [InlineData("POST", "/mapped/export")]
-    public Task Only_visits(string method, string path) => Sends(method, path);
+    [InlineData("POST", "/stamped")]
+    public Task Only_visits_or_stamps(string method, string path) => Sends(method, path);
 
     /// <summary>Fails while another export is running, as if both wrote one file.</summary>
     private async Task<IResult> ExportAsync(string sql)

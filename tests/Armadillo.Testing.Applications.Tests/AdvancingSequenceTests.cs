@@ -35,10 +35,12 @@ public sealed class AdvancingSequenceTests
     {
         await using var tests = new TestSeries<Garden>(() => new Garden());
 
-        // Without a jump, the second of these would collide with the seed.
-        await CheckAsync(tests, "INSERT INTO pots DEFAULT VALUES RETURNING id");
-        await CheckAsync(tests, "SELECT -nextval('countdown')");
-        await CheckAsync(tests, Insert, "TRUNCATE plants RESTART IDENTITY", "SELECT setval('plants_id_seq', 2147483647)");
+        // Without a jump, the second pot would collide with the seed.
+        await CheckAsync(
+            tests,
+            ["INSERT INTO pots DEFAULT VALUES RETURNING id", "SELECT -nextval('countdown')", Insert],
+            "TRUNCATE plants RESTART IDENTITY",
+            "SELECT setval('plants_id_seq', 2147483647)");
         await CheckSweepAsync(tests);
     }
 
@@ -47,8 +49,12 @@ public sealed class AdvancingSequenceTests
     {
         await using var tests = new TestSeries<Garden>(() => new MariaDbGarden());
 
-        await CheckAsync(tests, "SELECT nextval(numbers)", "ALTER SEQUENCE numbers RESTART");
-        await CheckAsync(tests, Insert, "TRUNCATE plants", "INSERT INTO plants (id) VALUES (2147483647)");
+        await CheckAsync(
+            tests,
+            ["SELECT nextval(numbers)", Insert],
+            "ALTER SEQUENCE numbers RESTART",
+            "TRUNCATE plants",
+            "INSERT INTO plants (id) VALUES (2147483647)");
         await CheckSweepAsync(tests);
     }
 
@@ -59,7 +65,22 @@ public sealed class AdvancingSequenceTests
     {
         await using var tests = new TestSeries<Garden>(() => new MySqlGarden());
 
-        await CheckAsync(tests, Insert, "TRUNCATE plants");
+        await CheckAsync(tests, [Insert], "TRUNCATE plants");
+    }
+
+    [Fact]
+    public async Task VerifyReset_accepts_the_advanced_counters_of_both_servers()
+    {
+        await using var tests = new TestSeries<Garden>(() => new VerifiedGarden());
+        var garden = tests.Fixture;
+
+        await tests.RunAsync(async () =>
+        {
+            await garden.QueryAsync($"{Insert}; SELECT nextval(numbers)");
+            await ShopDatabase.RunAsync(garden.GetServer<PostgresServer>().ConnectionString, $"{Insert}; SELECT nextval('countdown')");
+        });
+
+        await tests.RunAsync(async () => Assert.Equal(3, await garden.QueryAsync(Insert)));
     }
 
     [Theory]
@@ -82,24 +103,29 @@ public sealed class AdvancingSequenceTests
     }
 
     /// <summary>Draws IDs across a fast reset, a slow one, and tests that move the counter.</summary>
-    private static async Task CheckAsync(TestSeries<Garden> tests, string draw, params string[] moves)
+    private static async Task CheckAsync(TestSeries<Garden> tests, string[] draws, params string[] moves)
     {
-        var last = 0L;
-        Assert.DoesNotContain("slow reset", await DrawAsync(draw), StringComparison.Ordinal);
-        Assert.Contains("slow reset", await DrawAsync($"{draw}; CREATE TABLE other (id int)"), StringComparison.Ordinal);
-        await DrawAsync(draw);
+        var last = new long[draws.Length];
+        Assert.DoesNotContain("slow reset", await DrawAsync(), StringComparison.Ordinal);
+        Assert.Contains("slow reset", await DrawAsync(then: "CREATE TABLE other (id int)"), StringComparison.Ordinal);
+        await DrawAsync();
         foreach (var move in moves)
         {
             await tests.RunAsync(() => tests.Fixture.QueryAsync(move));
-            await DrawAsync(draw);
+            await DrawAsync();
         }
 
-        Task<string> DrawAsync(string sql) => tests.RunAsync(async () =>
+        Task<string> DrawAsync(string then = "SELECT 1") => tests.RunAsync(async () =>
         {
             Assert.Equal(1, await tests.Fixture.QueryAsync("SELECT count(*) FROM plants"));
-            var id = await tests.Fixture.QueryAsync(sql);
-            Assert.InRange(id, last + 1, 100_000);
-            last = id;
+            foreach (var (index, draw) in draws.Index())
+            {
+                var id = await tests.Fixture.QueryAsync(draw);
+                Assert.InRange(id, last[index] + 1, 100_000);
+                last[index] = id;
+            }
+
+            await tests.Fixture.QueryAsync(then);
         });
     }
 
@@ -141,9 +167,6 @@ public sealed class AdvancingSequenceTests
 
             return await rows.ReadAsync() ? Convert.ToInt64(rows[0], CultureInfo.InvariantCulture) : 0;
         }
-
-        protected override void ConfigureFixtureServices(IServiceCollection services) =>
-            services.Configure<TestOptions>(options => options.VerifyReset = true);
     }
 
     private sealed class SeededGarden : Garden
@@ -152,8 +175,14 @@ public sealed class AdvancingSequenceTests
     }
 
     /// <summary>The application accepts a second server only under the name "bus".</summary>
-    private sealed class MariaDbGarden() : Garden(
+    private class MariaDbGarden() : Garden(
         [new MariaDbSpec { Name = "bus", Migrations = [SqlMigration.FromSql($"{MariaDbSchema} CREATE SEQUENCE numbers;")] }]);
+
+    private sealed class VerifiedGarden : MariaDbGarden
+    {
+        protected override void ConfigureFixtureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.VerifyReset = true);
+    }
 
     private sealed class MySqlGarden() : Garden(
         [new MariaDbSpec { Name = "bus", Executable = Prerequisites.MySqlServer, Migrations = [SqlMigration.FromSql(MariaDbSchema)] }]);

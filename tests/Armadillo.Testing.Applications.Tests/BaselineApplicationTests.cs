@@ -23,7 +23,7 @@ public sealed class BaselineApplicationTests
     [Theory]
     [InlineData("efcore", "")]
     [InlineData("efmigrations", "sample")]
-    [InlineData("dbup", "sample")]
+    [MatrixData("dbup", "sample")]
     [MatrixData("fluentmigrator", "sample")]
     [MatrixData("martenschema", "")]
     public async Task A_factory_for_each_test_finds_its_schema_and_resets_are_fast(string migrator, string seeds)
@@ -53,30 +53,34 @@ public sealed class BaselineApplicationTests
     [MatrixData(2)]
     public async Task In_any_order_each_test_has_the_data_that_it_has_alone(int seed)
     {
-        Func<ShopDatabase, Task>[] scenarios =
+        Func<ShopCache, Task>[] scenarios =
         [
             _ => Task.CompletedTask,
-            database => database.RunApplicationAsync(Seed("milk")),
-            database => database.RunApplicationAsync("INSERT INTO orders VALUES ('demo')"),
-            database => database.RunApplicationAsync("DELETE FROM orders; INSERT INTO orders VALUES ('rice')"),
-            database => database.RunApplicationAsync($"DROP TABLE orders; {Seed("salt")}"),
-            database => Assert.ThrowsAnyAsync<Exception>(() => database.RunApplicationAsync("SELECT missing FROM orders")),
-            async database => database.Shared ??= await database.StartApplicationAsync(Seed("tea")),
-            async database =>
+            cache => cache.RunApplicationAsync(address => ShopCache.SeedAsync(address, "milk")),
+            cache => cache.RunApplicationAsync(address => ShopCache.AddAsync(address, "demo")),
+            cache => cache.RunApplicationAsync(address => ShopCache.RunAsync(address, "LSET", ShopCache.Key, 0, "rice")),
+            cache => cache.RunApplicationAsync(async address =>
             {
-                await database.RunAsync("INSERT INTO orders VALUES ('own')");
+                await ShopCache.RunAsync(address, "FLUSHALL");
+                await ShopCache.SeedAsync(address, "salt");
+            }),
+            cache => Assert.ThrowsAnyAsync<Exception>(() => cache.RunApplicationAsync(address => ShopCache.RunAsync(address, "MISSING"))),
+            async cache => cache.Shared ??= await cache.StartApplicationAsync("tea"),
+            async cache =>
+            {
+                await cache.AddAsync("own");
                 using var stub = Host.CreateEmptyApplicationBuilder(settings: null).Build();
                 await stub.StartAsync();
-                await database.RunApplicationAsync(Seed("milk"));
+                await cache.RunApplicationAsync(address => ShopCache.SeedAsync(address, "milk"));
                 await stub.StopAsync();
             },
         ];
         string[] expected = ["tea", "tea", "demo,tea", "rice", "salt", "tea", "tea", "own,tea"];
         int[] order = [.. Enumerable.Range(0, scenarios.Length), .. Enumerable.Range(0, scenarios.Length)];
         new Random(seed).Shuffle(order);
-        await using var tests = new TestSeries<ShopDatabase>(() => new(new PostgresSpec())
+        await using var tests = new TestSeries<ShopCache>(() => new()
         {
-            BaselineApplication = db => CreateHost(db.ConnectionString, Seed("tea")),
+            BaselineApplication = db => ShopCache.CreateHost(db.ConnectionString, "tea"),
         });
 
         foreach (var index in order)
@@ -84,7 +88,7 @@ public sealed class BaselineApplicationTests
             await tests.RunAsync(async () =>
             {
                 await scenarios[index](tests.Fixture);
-                Assert.Equal((index, expected[index]), (index, await tests.Fixture.RunAsync(Products)));
+                Assert.Equal((index, expected[index]), (index, await ShopCache.ListAsync(tests.Fixture.ConnectionString)));
             });
         }
 
@@ -114,6 +118,9 @@ public sealed class BaselineApplicationTests
                 Assert.Equal(2, await cache.GetDatabase().StringIncrementAsync("visits"));
                 var connectionString = tests.Fixture["db"].Access["connectionString"];
                 Assert.Equal("milk,tea", await RunAsync(connectionString, $"INSERT INTO orders VALUES ('milk'); {Products}"));
+
+                // The slow reset, too, returns to what the application has written.
+                await RunAsync(connectionString, test == 0 ? "DROP TABLE orders" : Products);
             });
         }
     }
@@ -122,19 +129,19 @@ public sealed class BaselineApplicationTests
     public async Task A_task_decides_when_the_startup_is_over_and_its_application_is_stopped()
     {
         var isStopped = false;
-        await using var tests = new TestSeries<PostgresFixture>(
+        await using var tests = new TestSeries<RedisFixture>(
             () => new() { BaselineApplication = db => StartAsync(db.ConnectionString) });
 
-        await tests.RunAsync(async () => Assert.Equal("late", await RunAsync(tests.Fixture.ConnectionString, Products)));
+        await tests.RunAsync(async () => Assert.Equal("early,late", await ShopCache.ListAsync(tests.Fixture.ConnectionString)));
 
         Assert.True(isStopped);
 
         async Task<IHost> StartAsync(string connectionString)
         {
-            var host = CreateHost(connectionString, Orders);
+            var host = ShopCache.CreateHost(connectionString, "early");
             await host.StartAsync();
             host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(() => isStopped = true);
-            await RunAsync(connectionString, Seed("late"));
+            await ShopCache.AddAsync(connectionString, "late");
             return host;
         }
     }
@@ -215,14 +222,14 @@ public sealed class BaselineApplicationTests
     [Fact]
     public async Task Fixtures_with_different_applications_do_not_share_a_server()
     {
-        await using var tests = new TestSeries<PostgresFixture>(() => CreateFixture("tea"));
+        await using var tests = new TestSeries<RedisFixture>(() => CreateFixture("tea"));
         await using var other = tests.Create(() => CreateFixture("milk"));
 
-        await tests.RunAsync(async () => Assert.Equal("tea", await RunAsync(tests.Fixture.ConnectionString, Products)));
-        await tests.RunAsync(async () => Assert.Equal("milk", await RunAsync(other.ConnectionString, Products)), [other]);
+        await tests.RunAsync(async () => Assert.Equal("tea", await ShopCache.ListAsync(tests.Fixture.ConnectionString)));
+        await tests.RunAsync(async () => Assert.Equal("milk", await ShopCache.ListAsync(other.ConnectionString)), [other]);
 
-        static PostgresFixture CreateFixture(string product) =>
-            new() { BaselineApplication = db => CreateHost(db.ConnectionString, Seed(product)) };
+        static RedisFixture CreateFixture(string product) =>
+            new() { BaselineApplication = db => ShopCache.CreateHost(db.ConnectionString, product) };
     }
 
     [Theory]
@@ -231,10 +238,10 @@ public sealed class BaselineApplicationTests
     [InlineData("a row after the last test", false)]
     [InlineData("other code", false)]
     [InlineData("a captured value", false)]
-    [InlineData("an excluded table", false)]
+    [InlineData("an excluded key", false)]
     public async Task The_next_fixture_takes_the_server_over_only_if_its_baseline_is_provably_the_same(string difference, bool isTakenOver)
     {
-        await using var tests = new TestSeries<PostgresFixture>(() => new());
+        await using var tests = new TestSeries<RedisFixture>(() => new());
         await using var first = tests.Create(() => CreateFixture(difference, "milk"));
         await using var second = tests.Create(() => CreateFixture(difference == "other code" ? "nothing" : difference, "tea"));
         await first.StartAsync();
@@ -247,18 +254,18 @@ public sealed class BaselineApplicationTests
         await second.StartAsync();
 
         Assert.Equal(isTakenOver, second.Topology == topology);
-        await tests.RunAsync(async () => Assert.Equal("tea", await RunAsync(second.ConnectionString, Products)), [second]);
+        await tests.RunAsync(async () => Assert.Equal("tea", await ShopCache.ListAsync(second.ConnectionString)), [second]);
 
-        Task InsertAsync(bool inserts) => inserts ? RunAsync(address, "INSERT INTO orders VALUES ('own')") : Task.CompletedTask;
+        Task InsertAsync(bool inserts) => inserts ? ShopCache.AddAsync(address, "own") : Task.CompletedTask;
 
-        static PostgresFixture CreateFixture(string difference, string product) => new()
+        static RedisFixture CreateFixture(string difference, string product) => new()
         {
-            InitialSpec = new() { ExcludeFromReset = difference == "an excluded table" ? ["orders"] : [] },
+            InitialSpec = new() { ExcludeFromReset = difference == "an excluded key" ? [ShopCache.Key] : [] },
             BaselineApplication = difference switch
             {
-                "other code" => static db => CreateHost(db.ConnectionString, Seed("milk")),
-                "a captured value" => db => CreateHost(db.ConnectionString, Seed(product)),
-                _ => static db => CreateHost(db.ConnectionString, Seed("tea")),
+                "other code" => static db => ShopCache.CreateHost(db.ConnectionString, "milk"),
+                "a captured value" => db => ShopCache.CreateHost(db.ConnectionString, product),
+                _ => static db => ShopCache.CreateHost(db.ConnectionString, "tea"),
             },
         };
     }

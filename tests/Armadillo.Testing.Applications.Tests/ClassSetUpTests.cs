@@ -93,45 +93,45 @@ public sealed class ClassSetUpTests
     [Fact]
     public async Task A_set_up_can_reset_the_servers_and_capture_a_baseline_for_all_classes()
     {
-        await using var tests = await Series.StartAsync(() => CreateShop());
-        var first = new ClassSeries<ShopDatabase>(tests, "First");
+        await using var tests = await Series.StartAsync(CreateCache);
+        var first = new ClassSeries<ShopCache>(tests, "First");
 
         await first.SetUpAsync(async () =>
         {
-            await Insert(tests, "crumbs");
+            await tests.Fixture.AddAsync("crumbs");
             await tests.Fixture.ResetAsync();
-            await Insert(tests, "milk");
+            await tests.Fixture.AddAsync("milk");
             await tests.Fixture.CaptureBaselineAsync();
-            await Insert(tests, "rice");
+            await tests.Fixture.AddAsync("rice");
         });
 
-        await first.RunAsync(() => Expect(tests, "milk,rice,tea"));
-        await tests.RunAsync(() => Expect(tests, "milk,tea"));
+        await first.RunAsync(() => tests.Fixture.ExpectAsync("milk,rice,tea"));
+        await tests.RunAsync(() => tests.Fixture.ExpectAsync("milk,tea"));
     }
 
     [Fact]
     public async Task After_a_fresh_topology_the_tests_of_a_class_are_refused_and_others_go_on()
     {
-        await using var tests = await Series.StartAsync(() => CreateShop());
-        var first = new ClassSeries<ShopDatabase>(tests, "First");
-        await first.SetUpAsync(() => Insert(tests, "milk"));
+        await using var tests = await Series.StartAsync(CreateCache);
+        var first = new ClassSeries<ShopCache>(tests, "First");
+        await first.SetUpAsync(() => tests.Fixture.AddAsync("milk"));
         await first.RunAsync(() => tests.Fixture.Topology.RemoveInstanceAsync(tests.Fixture.Topology.Instances[0]));
 
         Assert.Contains("a fresh topology has replaced the one", await first.RunRefusedAsync(), StringComparison.Ordinal);
-        await tests.RunAsync(() => Expect(tests, "tea"));
+        await tests.RunAsync(() => tests.Fixture.ExpectAsync("tea"));
     }
 
     [Fact]
     public async Task A_set_up_that_cannot_hold_other_tests_back_is_not_seen_by_them_and_a_failed_run_says_why()
     {
         var warnings = new RunWarnings();
-        await using var tests = await Series.StartAsync(() => CreateShop(), warnings.CreateRun());
-        var first = new ClassSeries<ShopDatabase>(tests, "First") { Access = SetUpAccess.None };
+        await using var tests = await Series.StartAsync(CreateCache, warnings.CreateRun());
+        var first = new ClassSeries<ShopCache>(tests, "First") { Access = SetUpAccess.None };
 
-        await first.BeginSetUpAsync(() => Insert(tests, "milk"));
-        await tests.RunAsync(() => Expect(tests, "tea"));
-        await first.RunFailingAsync(() => Expect(tests, "milk,tea"));
-        await first.RunFailingAsync(() => Expect(tests, "milk,tea"));
+        await first.BeginSetUpAsync(() => tests.Fixture.AddAsync("milk"));
+        await tests.RunAsync(() => tests.Fixture.ExpectAsync("tea"));
+        await first.RunFailingAsync(() => tests.Fixture.ExpectAsync("milk,tea"));
+        await first.RunFailingAsync(() => tests.Fixture.ExpectAsync("milk,tea"));
 
         Assert.Contains("other tests used the servers while First was set up", Assert.Single(warnings), StringComparison.Ordinal);
     }
@@ -139,27 +139,28 @@ public sealed class ClassSetUpTests
     [Fact]
     public async Task Set_ups_that_take_two_fixtures_in_opposite_orders_both_get_them()
     {
-        await using var tests = await Series.StartAsync(() => CreateShop());
-        var otherSpec = new PostgresSpec { Name = "other", Migrations = [SqlMigration.FromSql(Seed("tea"))] };
-        await using var other = tests.Create(() => new(otherSpec));
+        await using var tests = await Series.StartAsync(CreateCache);
+        await using var other = tests.Create(CreateCache);
         await tests.SupplyAsync(other);
-        var first = new ClassSeries<ShopDatabase>(tests, "First");
-        var second = new ClassSeries<ShopDatabase>(tests, "Second");
-        await first.BeginSetUpAsync(() => Insert(tests, "milk"));
-        await second.BeginSetUpAsync(() => other.RunAsync("INSERT INTO orders VALUES ('rice')"));
+        var first = new ClassSeries<ShopCache>(tests, "First");
+        var second = new ClassSeries<ShopCache>(tests, "Second");
+        await first.BeginSetUpAsync(() => tests.Fixture.AddAsync("milk"));
+        await second.BeginSetUpAsync(() => other.AddAsync("rice"));
 
         await Task.WhenAll(
-            Task.Run(() => first.SetUpAsync(() => other.RunAsync("INSERT INTO orders VALUES ('milk')"))),
-            Task.Run(() => second.SetUpAsync(() => Insert(tests, "rice"))));
+            Task.Run(() => first.SetUpAsync(() => other.AddAsync("milk"))),
+            Task.Run(() => second.SetUpAsync(() => tests.Fixture.AddAsync("rice"))));
 
         foreach (var shop in new[] { tests.Fixture, other })
         {
-            await first.RunAsync(async () => Assert.Equal("milk,tea", await shop.RunAsync(Products)), shop);
-            await second.RunAsync(async () => Assert.Equal("rice,tea", await shop.RunAsync(Products)), shop);
+            await first.RunAsync(() => shop.ExpectAsync("milk,tea"), shop);
+            await second.RunAsync(() => shop.ExpectAsync("rice,tea"), shop);
         }
     }
 
-    internal static ShopDatabase CreateShop(bool isMariaDb = false, bool verifyReset = false)
+    internal static ShopCache CreateCache() => new() { FirstProduct = "tea" };
+
+    private static ShopDatabase CreateShop(bool isMariaDb = false, bool verifyReset = false)
     {
         var seed = SqlMigration.FromSql(Seed("tea"));
         return new(isMariaDb ? new MariaDbSpec { Migrations = [seed] } : new PostgresSpec { Migrations = [seed] })
@@ -168,10 +169,10 @@ public sealed class ClassSetUpTests
         };
     }
 
-    internal static Task<string> Insert(TestSeries<ShopDatabase> tests, string product) =>
+    private static Task<string> Insert(TestSeries<ShopDatabase> tests, string product) =>
         tests.Fixture.RunAsync($"INSERT INTO orders VALUES ('{product}')");
 
-    internal static async Task Expect(TestSeries<ShopDatabase> tests, string products) =>
+    private static async Task Expect(TestSeries<ShopDatabase> tests, string products) =>
         Assert.Equal(products, await tests.Fixture.RunAsync(Products));
 
     private sealed class Impatient : RedisFixture

@@ -96,6 +96,7 @@ public sealed class MassTransitHostTests(MassTransitHost shop)
 public sealed class MassTransitProcessTests(MassTransitProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: false), IClassFixture<MassTransitProcess>;
 
+[MatrixOnly(nameof(MassTransitHostTests))]
 public sealed class WolverineHostTests(WolverineHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<WolverineHost>;
 
@@ -103,6 +104,7 @@ public sealed class WolverineHostTests(WolverineHost shop)
 public sealed class WolverineProcessTests(WolverineProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<WolverineProcess>;
 
+[MatrixOnly(nameof(HangfireHostTests))]
 public sealed class MartenHostTests(MartenHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<MartenHost>;
 
@@ -114,9 +116,11 @@ public sealed class MartenProcessTests(MartenProcess shop)
 public sealed class HangfireHostTests(HangfireHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<HangfireHost>;
 
+[MatrixOnly(nameof(HangfireHostTests))]
 public sealed class HangfireProcessTests(HangfireProcess shop)
     : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<HangfireProcess>;
 
+[MatrixOnly(nameof(HangfireHostTests))]
 public sealed class QuartzHostTests(QuartzHost shop)
     : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<QuartzHost>;
 

@@ -12,7 +12,6 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
 {
     public const string Orders = "CREATE TABLE IF NOT EXISTS orders (product text)";
     public const string Products = "SELECT string_agg(product, ',' ORDER BY product) FROM orders";
-    public const string Tables = "SELECT string_agg(tablename, ',' ORDER BY tablename) FROM pg_tables WHERE schemaname = 'public'";
 
     private readonly bool _isMariaDb = spec is MariaDbSpec;
 
@@ -39,21 +38,25 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
         return $"{await command.ExecuteScalarAsync()}";
     }
 
-    /// <summary>Creates a host that runs a script when it is started, and then the background work.</summary>
-    public static IHost CreateHost(string connectionString, string script, bool isMariaDb = false, Func<Task>? backgroundWork = null)
+    /// <summary>Creates a host that runs a script when it is started.</summary>
+    public static IHost CreateHost(string connectionString, string script, bool isMariaDb = false) =>
+        CreateHost(connectionString, () => RunAsync(connectionString, script, isMariaDb));
+
+    /// <summary>Creates a host that does some work when it is started, and then the background work.</summary>
+    public static IHost CreateHost(string connectionString, Func<Task> startUpAsync, Func<Task>? backgroundWork = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "Shop" });
         builder.Configuration["Database"] = connectionString;
-        builder.Services.AddHostedService(_ => new Migrator(() => RunAsync(connectionString, script, isMariaDb)));
+        builder.Services.AddHostedService(_ => new Migrator(startUpAsync));
         builder.Services.AddHostedService(_ => new Worker(backgroundWork));
         return builder.Build();
     }
 
     public Task<string> RunAsync(string sql) => RunAsync(ConnectionString, sql, _isMariaDb);
 
-    public async Task<IHost> StartApplicationAsync(string script, Func<Task>? backgroundWork = null)
+    public async Task<IHost> StartApplicationAsync(string script)
     {
-        var host = CreateHost(ConnectionString, script, _isMariaDb, backgroundWork);
+        var host = CreateHost(ConnectionString, script, _isMariaDb);
         await host.StartAsync();
         return host;
     }

@@ -190,18 +190,19 @@ public sealed class OnceOnlySetUpTests(OnceOnlySetUpTests.SharedSeries shared)
     public async Task With_Shared_all_classes_get_what_a_set_up_writes_until_its_teardown_removes_it()
     {
         var warnings = new RunWarnings();
-        await using var tests = CreateSeries(ClassSetUpMode.Shared, warnings);
+        await using var tests = Series.AtLevel1(
+            () => new ShopCache { FirstProduct = "tea", ClassSetUps = ClassSetUpMode.Shared }, warnings);
         var shop = tests.Fixture;
-        var (first, second) = (new ClassSeries<ShopDatabase>(tests, "First"), new ClassSeries<ShopDatabase>(tests, "Second"));
+        var (first, second) = (new ClassSeries<ShopCache>(tests, "First"), new ClassSeries<ShopCache>(tests, "Second"));
 
-        await first.SetUpAsync(() => InsertAsync(shop.ConnectionString, "milk"));
-        await first.RunAsync(() => InsertAsync(shop.ConnectionString, "crumbs"));
+        await first.SetUpAsync(() => shop.AddAsync("milk"));
+        await first.RunAsync(() => shop.AddAsync("crumbs"));
         await first.EndAsync();
-        await second.SetUpAsync(() => InsertAsync(shop.ConnectionString, "rice"));
-        await second.RunAsync(async () => Assert.Equal("milk,rice,tea", await shop.RunAsync(Products)));
-        await second.EndAsync(() => shop.RunAsync("DELETE FROM orders WHERE product = 'rice'"));
+        await second.SetUpAsync(() => shop.AddAsync("rice"));
+        await second.RunAsync(() => shop.ExpectAsync("milk,rice,tea"));
+        await second.EndAsync(() => ShopCache.RunAsync(shop.ConnectionString, "LREM", ShopCache.Key, 0, "rice"));
 
-        await tests.RunAsync(async () => Assert.Equal("milk,tea", await shop.RunAsync(Products)));
+        await tests.RunAsync(() => shop.ExpectAsync("milk,tea"));
         Assert.Empty(warnings);
     }
 

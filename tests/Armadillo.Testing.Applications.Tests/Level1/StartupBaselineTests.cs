@@ -17,16 +17,16 @@ public sealed class StartupBaselineTests
     [InlineData(true)]
     public async Task An_application_for_each_test_finds_nothing_of_an_earlier_one(bool isDisposed)
     {
-        await using var tests = CreateSeries();
+        await using var tests = Series.AtLevel1(CreateCache);
         var hosts = new List<IHost>();
 
         foreach (var product in new[] { "tea", "milk" })
         {
             await tests.RunAsync(async () =>
             {
-                Assert.Equal("", await tests.Fixture.RunAsync(Tables));
-                hosts.Add(await tests.Fixture.StartApplicationAsync(Seed(product)));
-                Assert.Equal(product, await tests.Fixture.RunAsync(Products));
+                await tests.Fixture.ExpectAsync("");
+                hosts.Add(await tests.Fixture.StartApplicationAsync(product));
+                await tests.Fixture.ExpectAsync(product);
                 await (isDisposed ? hosts[^1].StopAsync() : Task.CompletedTask);
             });
         }
@@ -107,75 +107,76 @@ public sealed class StartupBaselineTests
     [Fact]
     public async Task The_startup_of_a_shared_application_is_removed_when_that_has_stopped()
     {
-        await using var tests = CreateSeries();
-        await tests.RunAsync(async () => tests.Fixture.Shared = await tests.Fixture.StartApplicationAsync(Seed("tea")));
+        await using var tests = Series.AtLevel1(CreateCache);
+        await tests.RunAsync(async () => tests.Fixture.Shared = await tests.Fixture.StartApplicationAsync("tea"));
 
         await tests.Fixture.Shared!.StopAsync();
 
-        await tests.RunAsync(async () => Assert.Equal("", await tests.Fixture.RunAsync(Tables)));
+        await tests.RunAsync(() => tests.Fixture.ExpectAsync(""));
     }
 
     [Fact]
     public async Task An_application_that_replaces_the_shared_one_is_refused()
     {
-        await using var tests = CreateSeries();
-        var database = tests.Fixture;
-        await tests.RunAsync(async () => database.Shared = await database.StartApplicationAsync(Seed("tea")));
+        await using var tests = Series.AtLevel1(CreateCache);
+        var cache = tests.Fixture;
+        await tests.RunAsync(async () => cache.Shared = await cache.StartApplicationAsync("tea"));
 
         await tests.RunAsync(async () =>
         {
-            await database.Shared!.StopAsync();
-            AssertRefusal(await Record.ExceptionAsync(() => database.RunApplicationAsync(Seed("milk"))), "when an earlier test started it");
+            await cache.Shared!.StopAsync();
+            var refusal = await Record.ExceptionAsync(() => cache.RunApplicationAsync(address => ShopCache.SeedAsync(address, "milk")));
+            AssertRefusal(refusal, "when an earlier test started it");
         });
     }
 
     [Fact]
     public async Task Tests_are_refused_when_the_shared_application_was_started_on_the_data_of_a_test()
     {
-        await using var tests = CreateSeries();
-        var database = tests.Fixture;
+        await using var tests = Series.AtLevel1(CreateCache);
+        var cache = tests.Fixture;
         await tests.RunAsync(async () =>
         {
-            await database.RunAsync(Seed("own"));
-            database.Shared = await database.StartApplicationAsync(Seed("tea"));
+            await cache.AddAsync("own");
+            cache.Shared = await cache.StartApplicationAsync("tea");
         });
 
         AssertRefusal(await Record.ExceptionAsync(() => tests.RunAsync(() => { })), "changed the servers before it started Shop");
 
-        await database.Shared!.StopAsync();
+        await cache.Shared!.StopAsync();
     }
 
     [Fact]
     public async Task Tests_are_refused_when_the_seed_of_the_shared_application_ended_after_the_capture()
     {
-        await using var tests = CreateSeries();
-        var (database, seed) = (tests.Fixture, new TaskCompletionSource());
+        await using var tests = Series.AtLevel1(CreateCache);
+        var (cache, seed) = (tests.Fixture, new TaskCompletionSource());
         await tests.RunAsync(async () =>
         {
-            database.Shared = await database.StartApplicationAsync(Orders, () => seed.Task);
+            cache.Shared = await cache.StartApplicationAsync("tea", () => seed.Task);
             seed.SetResult();
-            await database.Shared.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single().ExecuteTask!;
+            await cache.Shared.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single().ExecuteTask!;
         });
 
         AssertRefusal(await Record.ExceptionAsync(() => tests.RunAsync(() => { })), "after the baseline was captured");
 
-        await database.Shared!.StopAsync();
+        await cache.Shared!.StopAsync();
     }
 
     [Fact]
     public Task Without_an_adapter_a_running_application_keeps_its_startup() => RunOutsideOfTestsAsync(async () =>
     {
-        await using var database = CreateDatabase();
-        await database.StartAsync();
-        using var host = await database.StartApplicationAsync(Seed("tea"));
-        await database.RunAsync("INSERT INTO orders VALUES ('own')");
+        await using var cache = CreateCache();
+        await cache.StartAsync();
+        using var host = await cache.StartApplicationAsync("tea");
+        await cache.AddAsync("own");
 
-        await database.ResetAsync();
-        Assert.Equal("tea", await database.RunAsync(Products));
+        await cache.ResetAsync();
+        await cache.ExpectAsync("tea");
 
         await host.StopAsync();
-        await database.ResetAsync();
-        Assert.Equal("", await database.RunAsync(Tables));
+        await cache.ResetAsync();
+        await cache.ExpectAsync("");
     });
 
     [Fact]
@@ -193,6 +194,8 @@ public sealed class StartupBaselineTests
         AssertRefusal(Assert.Single(problems), "as in ApplicationStarted");
         await database.Shared!.StopAsync();
     }
+
+    private static ShopCache CreateCache() => new() { BaselineAfterStartup = true };
 
     private static ShopDatabase CreateDatabase() => new(new PostgresSpec()) { BaselineAfterStartup = true };
 

@@ -18,7 +18,7 @@ public class ObservedMariaDb() : MariaDbFixture(SqlMigration.FromSql(Schema))
         GRANT SELECT, INSERT, UPDATE, DELETE, EXECUTE ON *.* TO clerk;
         """;
 
-    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Superuser = true };
+    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Superuser = true, LoadTimeZones = false };
 }
 
 public sealed class ObservedMySql : ObservedMariaDb

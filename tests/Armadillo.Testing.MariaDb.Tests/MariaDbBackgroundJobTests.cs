@@ -21,7 +21,8 @@ public sealed class MariaDbWithJob : TopologyFixture<MariaDbSpec>
     /// <summary>The job that the last test has started.</summary>
     public Task Job { get; set; } = Task.CompletedTask;
 
-    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Migrations = [MariaDbMigration.FromSql(Schema)] };
+    protected override MariaDbSpec Configure(MariaDbSpec spec) =>
+        spec with { Migrations = [MariaDbMigration.FromSql(Schema)], LoadTimeZones = false };
 
     protected override async Task OnStartedAsync(CancellationToken cancellationToken)
     {

@@ -23,8 +23,12 @@ public sealed class AnsiMariaDb : TopologyFixture<MariaDbSpec>
         CREATE USER reader; GRANT SELECT (amount) ON prices TO reader WITH GRANT OPTION; GRANT EXECUTE ON app.* TO reader;
         """;
 
-    protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-        spec with { Arguments = ["--sql-mode=ANSI", "--max-allowed-packet=2M"], Migrations = [MariaDbMigration.FromSql(Schema)] };
+    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with
+    {
+        Arguments = ["--sql-mode=ANSI", "--max-allowed-packet=2M"],
+        Migrations = [MariaDbMigration.FromSql(Schema)],
+        LoadTimeZones = false,
+    };
 }
 
 public sealed class MariaDbCopyTests(TestMariaDb database) : IClassFixture<AnsiMariaDb>

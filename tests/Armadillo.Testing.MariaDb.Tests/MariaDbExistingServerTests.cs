@@ -11,8 +11,9 @@ public sealed class ForeignServer : IAsyncLifetime
 
     public MariaDbServer Server => _topology!.Get<MariaDbServer>();
 
-    public async Task InitializeAsync() =>
-        _topology = await KitTopology.StartAsync(new MariaDbSpec { Migrations = [SqlMigration.FromSql(ExistingServerChecks.ForeignData)] });
+    /// <summary>The time zones would be most of each dump.</summary>
+    public async Task InitializeAsync() => _topology = await KitTopology.StartAsync(
+        new MariaDbSpec { Migrations = [SqlMigration.FromSql(ExistingServerChecks.ForeignData)], LoadTimeZones = false });
 
     public Task DisposeAsync() => _topology?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 }

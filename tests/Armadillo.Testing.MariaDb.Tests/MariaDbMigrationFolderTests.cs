@@ -67,7 +67,7 @@ public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
                 "SET autocommit = 0; INSERT INTO t VALUES (2), ((SELECT 9 FROM t AS u WHERE id = 1)); COMMIT; SELECT * FROM t;"),
             SqlMigration.FromFile(open),
         ];
-        var spec = new MariaDbSpec { Executable = executable, Migrations = migrations };
+        var spec = new MariaDbSpec { Executable = executable, Migrations = migrations, LoadTimeZones = false };
 
         var failure = await Assert.ThrowsAsync<TopologyStartException>(
             () => _services.GetRequiredService<ITopologyStarter>().StartAsync(spec));

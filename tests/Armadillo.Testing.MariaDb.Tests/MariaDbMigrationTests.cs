@@ -86,7 +86,7 @@ public sealed class MariaDbMigrationTests(ForeignServer foreign) : IAsyncLifetim
     }
 
     private Task<Topology> StartAsync(params MariaDbMigration[] migrations) =>
-        _services.GetRequiredService<ITopologyStarter>().StartAsync(new MariaDbSpec { Migrations = migrations });
+        _services.GetRequiredService<ITopologyStarter>().StartAsync(new MariaDbSpec { Migrations = migrations, LoadTimeZones = false });
 
     private Task<Topology> StartOnHostAsync(MariaDbMigration migration) => _services.GetRequiredService<ITopologyStarter>()
         .StartAsync(new MariaDbSpec { ExistingServer = foreign.Server.ConnectionString, Migrations = [migration] });

@@ -128,7 +128,7 @@ public sealed class MariaDbOwnershipTests(MariaDbServer host) : IClassFixture<Fo
     [Fact]
     public async Task The_privilege_that_the_binary_log_requires_does_not_let_a_script_change_the_server()
     {
-        await using var logging = await KitTopology.StartAsync(new MariaDbSpec { Arguments = ["--log-bin"] });
+        await using var logging = await KitTopology.StartAsync(new MariaDbSpec { Arguments = ["--log-bin"], LoadTimeZones = false });
         var spec = new ExistingServerChecks(logging.Get<MariaDbServer>(), "mariadb-dump").Spec with { Superuser = true };
         await using var withTrigger = await KitTopology.StartAsync(spec);
 

@@ -59,7 +59,10 @@ public sealed class MariaDbWholeServerTests
         await tests.RunAsync(async () => Assert.Equal("14 7", await MariaDbQuery.RunAsync(tests.Fixture.ConnectionString, Query)));
     }
 
-    private sealed class Shop(string sql) : MariaDbFixture(SqlMigration.FromSql(sql));
+    private sealed class Shop(string sql) : MariaDbFixture(SqlMigration.FromSql(sql))
+    {
+        protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { LoadTimeZones = false };
+    }
 
     private sealed class Zoned(string? executable) : MariaDbFixture
     {

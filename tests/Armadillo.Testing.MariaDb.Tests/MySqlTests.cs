@@ -36,74 +36,25 @@ public class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schema), Sql
         services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromSeconds(1));
 }
 
-[ObserveConnections]
-public sealed class SharedMySql : FurnishedMySql;
-
 /// <summary>The time zones would be most of each dump.</summary>
 public class DumpedMySql : FurnishedMySql
 {
     protected override MariaDbSpec Configure(MariaDbSpec spec) => base.Configure(spec) with { LoadTimeZones = false };
 }
 
+/// <summary>Repeats what other classes show on MariaDB.</summary>
 [Needs("mysql")]
+[MatrixOnly(nameof(MySqlResetTests))]
 [Slow]
-public sealed class MySqlTests(SharedMySql fixture, ITestOutputHelper output) : IClassFixture<SharedMySql>
+public sealed class MySqlTests(FurnishedMySql fixture) : IClassFixture<FurnishedMySql>
 {
-    private SharedMySql MySql => fixture;
-
-    [Fact]
-    public async Task A_test_database_is_a_copy_for_both_drivers()
-    {
-        const string Row =
-            "SELECT concat_ws('|', f + 0e0, d, n, b + 0, e, s, t, y, hex(raw), latin, j, st_astext(g), hidden, made) FROM types";
-        await using var copy = await MySql.CreateDatabaseAsync();
-
-        await MariaDbQuery.RunAsync(copy.ConnectionString, "INSERT INTO audit VALUES (answer())");
-
-        const string Orders = "SELECT concat(count(*), (SELECT count(*) FROM app.orders), (SELECT count(*) FROM names)) FROM orders";
-        Assert.Equal("022", await MariaDbQuery.RunWithBothDriversAsync(copy.ConnectionString, Orders));
-        Assert.Equal(await MariaDbQuery.RunAsync(MySql.ConnectionString, Row), await MariaDbQuery.RunAsync(copy.ConnectionString, Row));
-    }
+    private FurnishedMySql MySql => fixture;
 
     [Fact]
     public async Task It_knows_named_time_zones() => Assert.Equal(
         "14", await MariaDbQuery.RunAsync(MySql.ConnectionString, "SELECT hour(CONVERT_TZ('2024-07-01 12:00', 'UTC', 'Europe/Berlin'))"));
 
     [Fact]
-    public async Task A_point_hits_the_statements_of_both_drivers_as_text_and_prepared()
-    {
-        var point = await MySql.Server.Instance.FailurePoints.SetAsync(Requests.Writing("unused"), MariaDbErrors.Deadlock);
-        var address = MySql.ConnectionString;
-        foreach (var connection in (DbConnection[])[new MySqlConnection(address), new OraclesConnection(address)])
-        {
-            await using var closesConnection = connection;
-            await connection.OpenAsync();
-            await using var command = connection.CreateCommand();
-            command.CommandText = "INSERT INTO unused VALUES ()";
-
-            await Assert.ThrowsAnyAsync<DbException>(command.ExecuteNonQueryAsync);
-            await command.PrepareAsync();
-            await Assert.ThrowsAnyAsync<DbException>(command.ExecuteNonQueryAsync);
-        }
-
-        Assert.Equal((4, "0"), (await point.CountHitsAsync(), await MariaDbQuery.RunAsync(address, "SELECT count(*) FROM unused")));
-    }
-
-    [Fact]
-    public async Task A_wait_for_an_idle_system_sees_each_write_to_a_row()
-    {
-        var wait = MySql.WaitUntilIdleAsync(TimeSpan.FromSeconds(2));
-        for (var step = 0; !wait.IsCompleted; step++)
-        {
-            await MariaDbQuery.RunAsync(MySql.ConnectionString, $"UPDATE customers SET name = 'step {step}' WHERE id = 2");
-        }
-
-        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => wait);
-        Assert.Contains("""ExcludeFromReset = ["customers"]""", error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [MatrixOnly(nameof(MariaDbExistingServerTests))]
     public async Task It_serves_as_an_existing_server()
     {
         var checks = new ExistingServerChecks(MySql.Server, $"{Prerequisites.MySqlServer}ump", Prerequisites.MySqlServer);
@@ -117,17 +68,6 @@ public sealed class MySqlTests(SharedMySql fixture, ITestOutputHelper output) : 
     }
 
     [Fact]
-    public async Task The_client_programs_of_MariaDB_are_refused()
-    {
-        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
-        var spec = new MariaDbSpec { ExistingServer = MySql.ConnectionString, Executable = "mariadb" };
-
-        var error = await Assert.ThrowsAnyAsync<Exception>(() => services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
-
-        Assert.Contains("MySQL's client program 'mysql' is not installed", error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Committed_rows_survive_a_kill()
     {
         await MariaDbQuery.RunAsync(MySql.ConnectionString, "INSERT INTO unused VALUES (42)");
@@ -136,15 +76,42 @@ public sealed class MySqlTests(SharedMySql fixture, ITestOutputHelper output) : 
 
         Assert.Equal("42", await MariaDbQuery.RunWithBothDriversAsync(MySql.ConnectionString, "SELECT id FROM unused"));
     }
+}
 
+[Needs("mysql")]
+[Slow]
+public sealed class MySqlIdleTests(DumpedMySql mySql) : IClassFixture<DumpedMySql>
+{
     [Fact]
-    public async Task Changes_are_reset()
+    public async Task A_wait_for_an_idle_system_sees_each_write_to_a_row()
+    {
+        var wait = mySql.WaitUntilIdleAsync(TimeSpan.FromSeconds(2));
+        for (var step = 0; !wait.IsCompleted; step++)
+        {
+            await MariaDbQuery.RunAsync(mySql.ConnectionString, $"UPDATE customers SET name = 'step {step}' WHERE id = 2");
+        }
+
+        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => wait);
+        Assert.Contains("""ExcludeFromReset = ["customers"]""", error.Message, StringComparison.Ordinal);
+    }
+}
+
+/// <summary>One series on one server, because MySQL takes seconds to initialize.</summary>
+[Needs("mysql")]
+[Slow]
+public sealed class MySqlResetTests(ITestOutputHelper output)
+{
+    [Fact]
+    public async Task Copies_and_failure_points_work_and_changes_are_reset()
     {
         await using var abandoned = new MySqlConnection();
         var conformance = new ResetConformance<MariaDbServer>
         {
             Changes =
             [
+                Check(AssertThatATestDatabaseIsACopyForBothDriversAsync),
+                Check(AssertThatAPointHitsBothDriversAsTextAndPreparedAsync),
+                Check(AssertThatTheClientProgramsOfMariaDbAreRefusedAsync),
                 Change("insert", "INSERT INTO customers (name) VALUES (uuid()); INSERT INTO unused VALUES ()") with { IsFast = true },
                 Change("delete", "DELETE FROM customers; DELETE FROM types; DELETE FROM in_memory") with { IsFast = true },
                 Change("truncate", "TRUNCATE orders") with { IsFast = true },
@@ -166,9 +133,57 @@ public sealed class MySqlTests(SharedMySql fixture, ITestOutputHelper output) : 
             Log = output.WriteLine,
         };
 
-        Assert.Equal(0, (await conformance.RunAsync<DumpedMySql>()).FreshTopologies);
+        Assert.Equal(0, (await conformance.RunAsync<ObservedDumpedMySql>()).FreshTopologies);
     }
 
     private static StateChange<MariaDbServer> Change(string name, string sql) =>
         new(name, (server, _, _) => MariaDbQuery.RunAsync(server.ConnectionString, sql));
+
+    private static StateChange<MariaDbServer> Check(Func<MariaDbServer, Task> assertAsync) =>
+        new(assertAsync.Method.Name, (server, _, _) => assertAsync(server)) { MayLeaveNoTrace = true };
+
+    private static async Task AssertThatATestDatabaseIsACopyForBothDriversAsync(MariaDbServer server)
+    {
+        const string Row =
+            "SELECT concat_ws('|', f + 0e0, d, n, b + 0, e, s, t, y, hex(raw), latin, j, st_astext(g), hidden, made) FROM types";
+        await using var copy = await server.CreateDatabaseAsync();
+
+        await MariaDbQuery.RunAsync(copy.ConnectionString, "INSERT INTO audit VALUES (answer())");
+
+        const string Orders = "SELECT concat(count(*), (SELECT count(*) FROM app.orders), (SELECT count(*) FROM names)) FROM orders";
+        Assert.Equal("022", await MariaDbQuery.RunWithBothDriversAsync(copy.ConnectionString, Orders));
+        Assert.Equal(await MariaDbQuery.RunAsync(server.ConnectionString, Row), await MariaDbQuery.RunAsync(copy.ConnectionString, Row));
+    }
+
+    private static async Task AssertThatAPointHitsBothDriversAsTextAndPreparedAsync(MariaDbServer server)
+    {
+        var point = await server.Instance.FailurePoints.SetAsync(Requests.Writing("unused"), MariaDbErrors.Deadlock);
+        var address = server.ConnectionString;
+        foreach (var connection in (DbConnection[])[new MySqlConnection(address), new OraclesConnection(address)])
+        {
+            await using var closesConnection = connection;
+            await connection.OpenAsync();
+            await using var command = connection.CreateCommand();
+            command.CommandText = "INSERT INTO unused VALUES ()";
+
+            await Assert.ThrowsAnyAsync<DbException>(command.ExecuteNonQueryAsync);
+            await command.PrepareAsync();
+            await Assert.ThrowsAnyAsync<DbException>(command.ExecuteNonQueryAsync);
+        }
+
+        Assert.Equal((4, "0"), (await point.CountHitsAsync(), await MariaDbQuery.RunAsync(address, "SELECT count(*) FROM unused")));
+    }
+
+    private static async Task AssertThatTheClientProgramsOfMariaDbAreRefusedAsync(MariaDbServer server)
+    {
+        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+        var spec = new MariaDbSpec { ExistingServer = server.ConnectionString, Executable = "mariadb" };
+
+        var error = await Assert.ThrowsAnyAsync<Exception>(() => services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
+
+        Assert.Contains("MySQL's client program 'mysql' is not installed", error.Message, StringComparison.Ordinal);
+    }
+
+    [ObserveConnections]
+    private sealed class ObservedDumpedMySql : DumpedMySql;
 }

@@ -8,6 +8,7 @@ public sealed class OldestMySqlTests(ITestOutputHelper output)
 {
     [Fact]
     [Needs("oldest-mysql")]
+    [MatrixOnly(nameof(MySqlResetTests))]
     public async Task The_oldest_server_version_is_reset()
     {
         var suite = new ResetConformance<MariaDbServer>

@@ -10,7 +10,8 @@ namespace Armadillo.Testing.MariaDb.Tests;
 
 /// <summary>The reset of large tables. After each test of a series, the server's dump is compared with that of the baseline.</summary>
 [Slow]
-public sealed class RowUndoTests(ITestOutputHelper log)
+[Collection(nameof(ForeignServer))]
+public sealed class RowUndoTests(ForeignServer foreign, ITestOutputHelper log)
 {
     private const string Schema = """
         CREATE TABLE digits (d int PRIMARY KEY); INSERT INTO digits VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);
@@ -105,9 +106,7 @@ public sealed class RowUndoTests(ITestOutputHelper log)
     [Fact]
     public async Task Only_changed_rows_are_written_on_an_existing_server()
     {
-        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
-        await using var host = await services.GetRequiredService<ITopologyStarter>().StartAsync(new MariaDbSpec { Name = "host" });
-        var address = host["host"].Access["url"];
+        var address = foreign.Server.Instance.Access["url"];
         await using var tests = new TestSeries<Seeded>(() => new Seeded(new MariaDbSpec { ExistingServer = address }));
 
         await AssertUndoesRowsAsync(tests, seed: 2);

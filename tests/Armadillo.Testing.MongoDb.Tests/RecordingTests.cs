@@ -144,6 +144,24 @@ public sealed class RecordingTests(TestMongoDb database) : IDisposable
     }
 
     [Fact]
+    public async Task A_bulk_write_does_not_pass_with_the_length_of_its_cursor_as_its_rows()
+    {
+        await Orders.InsertManyAsync([[], []]);
+        var bulk = $$"""
+            { bulkWrite: 1, ops: [{ delete: 0, filter: {}, multi: true }], nsInfo: [{ ns: '{{database.Name}}.orders' }] }
+            """;
+
+        // The cursor has one result for both documents. A server before version 8 refuses the command.
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await Record.ExceptionAsync(() => _client.GetDatabase("admin").RunCommandAsync<BsonDocument>(bulk));
+        });
+
+        var entry = Assert.Single(sent);
+        Assert.Throws<InvalidOperationException>(() => entry.RowCount);
+    }
+
+    [Fact]
     public async Task A_commit_has_the_transaction_of_its_commands_and_a_long_response_its_count()
     {
         await Orders.InsertManyAsync([new BsonDocument("note", new string('x', 100_000)), []]);

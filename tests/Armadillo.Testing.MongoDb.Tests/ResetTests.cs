@@ -61,6 +61,7 @@ public sealed class ResetTests(ITestOutputHelper output)
 
     [Fact]
     [Needs("oldest-mongodb")]
+    [MatrixOnly(nameof(Every_kind_of_change_is_undone))]
     [Slow]
     public Task The_oldest_server_version_is_reset() => new ResetConformance<MongoDbServer>
     {

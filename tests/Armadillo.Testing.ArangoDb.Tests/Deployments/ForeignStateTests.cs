@@ -87,6 +87,18 @@ public sealed class ForeignStateTests(ForeignStateTests.Deployment shared) : ICl
         AssertSaysSo("failure point theirs");
     }
 
+    [Fact]
+    public async Task Disposing_a_cleared_failure_point_keeps_one_of_its_name_that_others_have_set_since()
+    {
+        var mine = await _run.FailurePoints.SetAsync(ArangoRole.Coordinator, "reused");
+        await _run.FailurePoints.ClearAsync();
+        await using var theirs = await Operator.FailurePoints.SetAsync(Coordinator, "reused");
+
+        await mine.DisposeAsync();
+
+        Assert.Equal(["reused"], await Operator.FailurePoints.ListAsync(Coordinator));
+    }
+
     [Theory]
     [InlineData(true, true)]
     [InlineData(true, false)]

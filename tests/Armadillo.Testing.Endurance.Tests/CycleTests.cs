@@ -25,7 +25,7 @@ public sealed class CycleTests(ITestOutputHelper output) : TestsInDirectory("end
         Assert.InRange(after.GuardianDescriptors, 0, before.GuardianDescriptors);
         Assert.InRange(after.GuardianThreads, 0, before.GuardianThreads + 1);
 
-        // The thread pool and the test platform start and end threads and timers of their own.
+        // The runtime and the test platform start and end threads and timers of their own.
         Assert.InRange(after.Threads, 0, before.Threads + 6);
         Assert.InRange(after.Timers, 0, before.Timers + 6);
         Assert.InRange(after.ManagedBytes, 0, before.ManagedBytes + 2_000_000);

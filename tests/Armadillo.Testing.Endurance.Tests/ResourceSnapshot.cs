@@ -16,7 +16,7 @@ internal sealed record ResourceSnapshot(
         var owners = guardians.Append(Environment.ProcessId).ToHashSet();
         return new ResourceSnapshot(
             CountEntries(Environment.ProcessId, "fd"),
-            CountEntries(Environment.ProcessId, "task"),
+            CountThreadsOutsidePool(),
             ProcessEntry.GetAll().Count(process => process.State == 'Z' && owners.Contains(process.Parent)),
             Timer.ActiveCount,
             Directory.GetFileSystemEntries(root).Length,
@@ -24,6 +24,9 @@ internal sealed record ResourceSnapshot(
             guardians.Sum(pid => CountEntries(pid, "fd")),
             guardians.Sum(pid => CountEntries(pid, "task")));
     }
+
+    /// <summary>The thread pool adds workers when the machine is busy, and keeps them for a while.</summary>
+    private static int CountThreadsOutsidePool() => CountEntries(Environment.ProcessId, "task") - ThreadPool.ThreadCount;
 
     private static int CountEntries(int pid, string folder) => Directory.GetFileSystemEntries($"/proc/{pid}/{folder}").Length;
 }

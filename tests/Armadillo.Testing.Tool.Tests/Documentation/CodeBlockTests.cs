@@ -1,3 +1,4 @@
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
@@ -105,8 +106,11 @@ public sealed class CodeBlockTests
             project.Usings.Replace("using Armadillo.Testing.ArangoDb;", "", StringComparison.Ordinal),
             project.Usings.Replace("using Armadillo.Testing.Postgres;", "", StringComparison.Ordinal),
         ];
+
+        // Parsing rules most places out, and is much faster than compiling.
+        var candidates = places.Where(IsValidSyntax).DefaultIfEmpty(code);
         List<string>? fewest = null;
-        foreach (var (place, namespaces) in places.SelectMany(place => usings.Distinct().Select(namespaces => (place, namespaces))))
+        foreach (var (place, namespaces) in candidates.SelectMany(place => usings.Distinct().Select(namespaces => (place, namespaces))))
         {
             var errors = project.Compile(CompleteFiles(place, namespaces, earlierTypes));
             if (errors.Count == 0)
@@ -119,6 +123,9 @@ public sealed class CodeBlockTests
 
         return string.Join("; ", fewest!);
     }
+
+    private static bool IsValidSyntax(string code) =>
+        CSharpSyntaxTree.ParseText(code).GetDiagnostics().All(diagnostic => diagnostic.Severity != DiagnosticSeverity.Error);
 
     /// <summary>A block that is a whole file has its own directives, so the types that it uses go into a second file.</summary>
     private static string[] CompleteFiles(string code, string usings, Dictionary<string, string> earlierTypes)

@@ -3,7 +3,7 @@ using Armadillo.Testing.Commands;
 
 namespace Armadillo.Testing.Windows.Tests;
 
-/// <summary>Runs the tour and each class of Armadillo.Testing.Windows.Scenarios under Wine, one at a time.</summary>
+/// <summary>Runs the tour and the classes of Armadillo.Testing.Windows.Scenarios under Wine, one at a time.</summary>
 public sealed class WindowsTests(Wine wine) : IClassFixture<Wine>
 {
     private const string Scenarios = "Armadillo.Testing.Windows.Scenarios";
@@ -19,25 +19,11 @@ public sealed class WindowsTests(Wine wine) : IClassFixture<Wine>
         Assert.True(tour.ExitCode == 0, tour.Output);
     }
 
+    /// <summary>In one process, because .NET takes longer to start under Wine than most classes take to run.</summary>
     [Fact]
     [Needs("wine")]
-    public Task Executables_and_batch_files_are_launched() => AssertPassesAsync("LaunchScenarios");
-
-    [Fact]
-    [Needs("wine")]
-    public Task Servers_stop_gracefully() => AssertPassesAsync("StopScenarios");
-
-    [Fact]
-    [Needs("wine")]
-    public Task Crashes_are_explained() => AssertPassesAsync("CrashScenarios");
-
-    [Fact]
-    [Needs("wine")]
-    public Task Faults_of_processes_and_links_take_effect() => AssertPassesAsync("FaultScenarios");
-
-    [Fact]
-    [Needs("wine")]
-    public Task Nothing_outlives_the_test_host() => AssertPassesAsync("HostDeathScenarios");
+    public Task Servers_are_launched_stopped_disturbed_and_diagnosed_and_none_outlives_the_test_host() =>
+        AssertPassesAsync(["LaunchScenarios", "StopScenarios", "CrashScenarios", "FaultScenarios", "HostDeathScenarios"]);
 
     [Fact]
     [Needs("wine", "container-engine")]
@@ -45,7 +31,7 @@ public sealed class WindowsTests(Wine wine) : IClassFixture<Wine>
     {
         using var engine = new EngineRelay();
 
-        await AssertPassesAsync("ImageScenarios", ("DOCKER_HOST", engine.Address), ("ARMADILLO_CONTAINERS__PULL", "Never"));
+        await AssertPassesAsync(["ImageScenarios"], ("DOCKER_HOST", engine.Address), ("ARMADILLO_CONTAINERS__PULL", "Never"));
     }
 
     [Fact]
@@ -64,13 +50,15 @@ public sealed class WindowsTests(Wine wine) : IClassFixture<Wine>
         Assert.Contains("Microsoft.Hosting.Lifetime[0]", text, StringComparison.Ordinal);
     }
 
-    private static string[] Select(string scenarioClass) => ["-noColor", "-class", $"{Scenarios}.{scenarioClass}"];
+    private static string[] Select(params string[] classes) =>
+        ["-noColor", "-parallel", "none", .. classes.SelectMany(name => new[] { "-class", $"{Scenarios}.{name}" })];
 
-    private async Task AssertPassesAsync(string scenarioClass, params (string Name, string? Value)[] variables)
+    private async Task AssertPassesAsync(string[] classes, params (string Name, string? Value)[] variables)
     {
-        var run = await wine.RunDotnetAsync(Checkout.GetTestAssembly(Scenarios), Select(scenarioClass), variables);
+        var run = await wine.RunDotnetAsync(Checkout.GetTestAssembly(Scenarios), [.. Select(classes), "-reporter", "verbose"], variables);
 
         Assert.True(run.ExitCode == 0, run.Output);
         Assert.Matches("Total: [1-9][0-9]*, Errors: 0, Failed: 0, Skipped: 0", run.Output);
+        Assert.All(classes, name => Assert.Contains($"{Scenarios}.{name}.", run.Output, StringComparison.Ordinal));
     }
 }

@@ -97,7 +97,7 @@ public sealed class Wine : IAsyncLifetime
         // Into a file, because Wine's services keep the streams of the process that starts them, so a pipe would never end.
         var log = Path.Combine(_directory, $"{Guid.NewGuid():N}.log");
         var result = await new Shell(_directory) { Variables = environment }
-            .RunAsync("sh", ["-c", "exec timeout --kill-after=5 300 \"$@\" </dev/null >\"$0\" 2>&1", log, .. command]);
+            .RunAsync("sh", ["-c", "exec timeout --kill-after=5 900 \"$@\" </dev/null >\"$0\" 2>&1", log, .. command]);
         return result with { Output = (await File.ReadAllTextAsync(log)).ReplaceLineEndings("\n") };
     }
 }

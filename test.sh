@@ -81,13 +81,19 @@ $(grep -vxF "$projects" <<<"$all_projects" | sed -E 's/^.*[/](Armadillo[.](Testi
 }
 
 test_all() {
-  [ -n "${TEST_MATRIX:-}" ] || left_out="Each behaviour was tested once. --matrix adds other versions, frameworks, images and seeds."
+  local projects=$all_projects
+  if [ -z "${TEST_MATRIX:-}" ]; then
+    left_out="Each behaviour was tested once. --matrix adds other versions, frameworks, images and seeds."
+    # These compile the tests of another project for another version or framework.
+    projects=$(grep -vE '[.]EfCore9[.]|/FailoverTests[.]' <<<"$all_projects")
+  fi
+
   check_formatting
   build_with_servers "$all_projects" Armadillo.Testing.sln true emulator/src/Armadillo.ArangodEmulator
   [ -n "${TEST_MATRIX:-}" ] || speed_up_tests
   say "Running all tests"
   local untracked=$(list_untracked_files)
-  run_tests "$all_projects"
+  run_tests "$projects"
   list_untracked_files | grep -vxF "$untracked" | sed 's/^/The tests have left this file in the tree: /'
 }
 
@@ -120,10 +126,10 @@ unmount_memory_directory() {
   [ -z "$memory_directory" ] || { umount --lazy "$memory_directory" && rmdir "$memory_directory"; }
 }
 
-# The last two releases without a tag, and the newest tag before this commit.
+# The last three releases without a tag, and the newest tag before this commit.
 test_releases() {
   local release
-  for release in 4cc2b9e7 51d3cbcf $(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2>/dev/null); do
+  for release in 4cc2b9e7 51d3cbcf d307605a $(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2>/dev/null); do
     say "Testing the examples and samples of $release"
     scripts/test-release.sh "${runner_options[@]}" "$release" "$TESTED_PACKAGES" | tee "$results/output" | sed -uE "/$counts/d"
     add_counts $? "artifacts/releases/$release/flaky.txt"
@@ -131,12 +137,12 @@ test_releases() {
 }
 
 test_selection() {
-  local projects filter=() with_other_versions=true emulator=
+  local projects filter=() with_newest_postgres=true emulator=
   case $1 in
     --quick)
       projects=$(printf 'tests/Armadillo.Testing.%sTests\n' Sweeps. "" Postgres. MariaDb. ArangoDb. NUnit. MongoDb. RabbitMq. Redis. Kits.)
       filter=(--filter 'Speed!=Slow')
-      with_other_versions=false ;;
+      with_newest_postgres=false ;;
     --changed)
       projects=$(scripts/affected-tests.sh "${2:-HEAD}" <<<"$all_projects")
       [ -n "$projects" ] || fail "No test project is affected by the changes." ;;
@@ -147,21 +153,21 @@ test_selection() {
 
   # The portable emulator will do until somebody has compiled the native one.
   [ ! -d emulator/artifacts/native ] || emulator=emulator/src/Armadillo.ArangodEmulator
-  build_with_servers "$projects" "$(write_solution_filter $projects)" $with_other_versions "$emulator"
+  build_with_servers "$projects" "$(write_solution_filter $projects)" $with_newest_postgres "$emulator"
   say "Running the tests"
   run_tests "$projects" "${filter[@]}"
 }
 
 # Builds Release, so that one compilation serves the tests and the packages.
 build_with_servers() {
-  local projects=$1 solution=$2 with_other_versions=$3 native_emulator=$4
+  local projects=$1 solution=$2 with_newest_postgres=$3 native_emulator=$4
   configuration=Release
   # Source Link would put the commit into each assembly, so every commit would compile all projects again.
   export RunAnalyzersDuringBuild=true EnableSourceControlManagerQueries=false EnableSourceLink=false
 
   say "Installing the servers, and building the tests that use them"
   begin_installation
-  begin_downloads "$projects" "$with_other_versions"
+  begin_downloads "$projects" "$with_newest_postgres"
   # The native compiler needs the linker and the C library that the package g++ brings.
   command -v g++ >/dev/null || await_installation
   build_native src/Armadillo.Testing.Guardian $native_emulator || fail "The build failed."

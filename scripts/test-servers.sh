@@ -45,9 +45,9 @@ install_debian_packages() {
 
 # Begins to install what Debian lacks, and exports the variables with which the tests find it. Except for the newest mongod, these servers
 # stay off PATH, where they would hide those that most tests use.
-# Usage: begin_downloads PROJECTS WITH_OTHER_VERSIONS     The second is true for both ends of the ranges in docs/reference/versions.md.
+# Usage: begin_downloads PROJECTS WITH_NEWEST_POSTGRES     Only --matrix gets the oldest MySQL and MongoDB.
 begin_downloads() {
-  local projects=$1 with_other_versions=$2 servers=()
+  local projects=$1 with_newest_postgres=$2 servers=()
   export PATH="$PWD/artifacts/tools:$PATH"
   if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects =~ \.(MariaDb|Sweeps|Containers|Applications)\.Tests ]]; then
     export MYSQL_SERVER_DIRECTORY=$PWD/artifacts/tools/mysql/bin
@@ -56,15 +56,15 @@ begin_downloads() {
   if [[ $projects == *.Packages.Tests* ]] || grep -qs MongoDB.Driver $(printf '%s/*.csproj ' $projects); then
     command -v mongod >/dev/null || servers+=("mongodb mongodb=8.3.7")
   fi
-  if $with_other_versions && [[ $projects == *.MariaDb.Tests* ]]; then
+  if [ -n "${TEST_MATRIX:-}" ] && [[ $projects == *.MariaDb.Tests* ]]; then
     export OLDEST_MYSQL_DIRECTORY=$PWD/artifacts/tools/oldest-mysql/bin
     servers+=("oldest-mysql mysql-server=8.4.2 mysql-client=8.4.2")
   fi
-  if $with_other_versions && [[ $projects == *.MongoDb.Tests* ]]; then
+  if [ -n "${TEST_MATRIX:-}" ] && [[ $projects == *.MongoDb.Tests* ]]; then
     export OLDEST_MONGODB_DIRECTORY=$PWD/artifacts/tools/oldest-mongodb/bin
     servers+=("oldest-mongodb mongodb=5.0.3")
   fi
-  if $with_other_versions && [[ $projects == *.Postgres.Tests* ]]; then
+  if $with_newest_postgres && [[ $projects == *.Postgres.Tests* ]]; then
     # Under root, PostgreSQL runs as another user, who may have no access to the checkout.
     postgres_tools=$(mktemp -d) && chmod 755 "$postgres_tools"
     export NEWEST_POSTGRES_DIRECTORY=$postgres_tools/newest-postgres/bin

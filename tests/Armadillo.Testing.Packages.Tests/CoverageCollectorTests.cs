@@ -19,7 +19,9 @@ public sealed class CoverageCollectorTests(Installation installation)
         await WriteProjectAsync(project.Directory);
         await project.CheckAsync("dotnet", "build");
 
-        foreach (var (index, collector) in new[] { Coverlet, ConfigureMicrosoft(isStatic: true), ConfigureMicrosoft(false) }.Index())
+        // The tests of the xUnit adapter run under Microsoft's collector too.
+        string[] all = [Coverlet, ConfigureMicrosoft(isStatic: true), ConfigureMicrosoft(isStatic: false)];
+        foreach (var (index, collector) in Matrix.Choose(usual: [Coverlet], inMatrix: all).Index())
         {
             await File.WriteAllTextAsync(
                 Path.Combine(project.Directory, "coverage.runsettings"),

@@ -51,14 +51,14 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     [InlineData("With_xunit3")]
     [InlineData("With_nunit")]
     [InlineData("With_mstest")]
-    [InlineData("Oldest_mstest")]
+    [MatrixData("Oldest_mstest")]
     [Needs("redis-server")]
     public async Task A_test_of_the_template_passes_with_every_other_framework(string project) =>
         AssertPassed(1, await RunTestsAsync(project, "--filter", "SessionTests"));
 
     [Theory]
     [InlineData("With_tunit")]
-    [InlineData("Oldest_tunit")]
+    [MatrixData("Oldest_tunit")]
     [Needs("redis-server")]
     public async Task So_it_does_with_TUnit(string project) =>
         AssertPassed(1, await projects[project].CheckAsync("dotnet", GetAssembly(project), "--treenode-filter", "/*/*/SessionTests/*"));
@@ -89,6 +89,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     }
 
     [Fact]
+    [MatrixOnly(nameof(The_newest_NUnit_runs_the_README_and_has_an_instance_for_each_test_only_where_a_class_needs_that))]
     public async Task The_first_test_of_the_README_passes_on_the_newest_xUnit_without_the_debug_API() => AssertPassed(
         1,
         await projects["Readme_xunit3"].CheckAsync(

@@ -43,9 +43,13 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
             await CreateAsync($"With_{framework}", ["--framework", framework, .. allServers]);
         }
 
-        await CreateWithNewestXunitAsync();
+        if (Matrix.IsRequested)
+        {
+            await CreateWithNewestXunitAsync();
+            await CreateWithOldestFrameworksAsync();
+        }
+
         await CreateWithNewestNUnitAsync();
-        await CreateWithOldestFrameworksAsync();
         await CreateWithDriversAsync("NewestDrivers", range => range.Newest);
         SetPackage(await CreateWithDriversAsync("OldestDrivers", range => range.Oldest), "MongoDB.Driver", TracingMongoDriver);
         await CreateWithOldestDependenciesAsync();

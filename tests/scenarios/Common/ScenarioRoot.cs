@@ -10,6 +10,11 @@ internal static class ScenarioRoot
         var root = Environment.GetEnvironmentVariable("SCENARIO_ROOT")
             ?? throw new InvalidOperationException("These scenarios are run by an outer suite, which sets SCENARIO_ROOT.");
         services.Configure<ArmadilloOptions>(options =>
-            options.RootDirectory = Directory.CreateDirectory(Path.Combine(root, scenario)).FullName);
+        {
+            options.RootDirectory = Directory.CreateDirectory(Path.Combine(root, scenario)).FullName;
+
+            // Each cancelled test would dump the test host, which takes longer than all the tests. The core's tests cover stacks.
+            options.Crashes.StackTimeout = TimeSpan.Zero;
+        });
     }
 }

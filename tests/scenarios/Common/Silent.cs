@@ -1,18 +1,8 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing.Scenarios;
 
-public sealed class SilentServer : ScenarioServer
-{
-    protected override void ConfigureServices(IServiceCollection services)
-    {
-        base.ConfigureServices(services);
-
-        // Reading stacks would take longer than the tests.
-        services.Configure<ArmadilloOptions>(options => options.Crashes.StackTimeout = TimeSpan.Zero);
-    }
-}
+public sealed class SilentServer : ScenarioServer;
 
 /// <summary>A test that waits for something that never comes, while the server has nothing to do.</summary>
 #if TOPOLOGY_TESTS

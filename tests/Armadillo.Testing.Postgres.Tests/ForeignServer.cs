@@ -14,9 +14,7 @@ public sealed partial class ForeignServer() : StartedServer(
 
     public IReadOnlyDictionary<string, string> Access => Server.Instance.Access;
 
-    /// <summary>Leaves out the template of the main database and its unused copies, each of which would cost a process.</summary>
-    public Task<string> DumpAsync() => RunDumpToolAsync(
-        "pg_dumpall", "--exclude-database=template_tests", "--exclude-database=test_[2-9]", $"--dbname={Access["superuserUrl"]}");
+    public Task<string> DumpAsync() => RunDumpToolAsync("pg_dumpall", $"--dbname={Access["superuserUrl"]}");
 
     /// <summary>Returns the dump of the first call, for classes whose tests must all leave the server as it was.</summary>
     public async Task<string> GetFirstDumpAsync() => _firstDump ??= await DumpAsync();

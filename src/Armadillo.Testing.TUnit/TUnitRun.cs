@@ -4,7 +4,7 @@ using Armadillo.Testing.Adapters;
 namespace Armadillo.Testing.TUnit;
 
 /// <summary>One attempt at a test of TUnit: its output, its attachments and its token are TUnit's.</summary>
-internal sealed class TUnitRun(TestContext context) : ITestRun
+internal sealed class TUnitRun(TestContext context) : ITestRun, IServiceProvider
 {
     private const string Key = "Armadillo.Testing";
 
@@ -22,6 +22,8 @@ internal sealed class TUnitRun(TestContext context) : ITestRun
 
     /// <summary>Lets <see cref="Find"/> return this run, or none after the end of the scope.</summary>
     public void SetCurrent(bool isCurrent) => context.StateBag.Items[Key] = isCurrent ? this : null;
+
+    public object? GetService(Type serviceType) => serviceType == typeof(TestContext) ? context : null;
 
     public void WriteOutput(string text) => context.Output.WriteLine(text);
 

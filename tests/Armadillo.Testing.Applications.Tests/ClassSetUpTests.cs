@@ -117,7 +117,7 @@ public sealed class ClassSetUpTests
         await first.SetUpAsync(() => tests.Fixture.AddAsync("milk"));
         await first.RunAsync(() => tests.Fixture.Topology.RemoveInstanceAsync(tests.Fixture.Topology.Instances[0]));
 
-        Assert.Contains("a fresh topology has replaced the one", await first.RunRefusedAsync(), StringComparison.Ordinal);
+        Assert.Matches("a fresh topology has replaced the one.* after test 1: redis was removed", await first.RunRefusedAsync());
         await tests.RunAsync(() => tests.Fixture.ExpectAsync("tea"));
     }
 

@@ -42,6 +42,7 @@ internal sealed class AgencySettings(IReadOnlyList<ArangoServer> agents, Tempora
         var previousValues = newValues.Keys.ToDictionary(name => name, name => ConfigurationKeys.TryGetValue(name, out var key) ? config?[key]?.GetValue<double>() ?? 0 : GetDelay(changedAgents[0], name));
         return await changes.ApplyAsync(
             $"agency configured with {string.Join(", ", newValues.Select(s => FormattableString.Invariant($"{s.Key} {s.Value} s")))}",
+            subject: "the settings of the agency",
             token => SendAsync(changedAgents, newValues, token),
             token => Task.WhenAll(TemporaryChanges.SelectRunning(changedAgents).Select(agent => RestoreAsync(agent, token))),
             cancellationToken).ConfigureAwait(false);

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Changes;
 
 /// <summary>The temporary changes of one topology.</summary>
-internal sealed class TemporaryChanges(EventLog events)
+internal sealed class TemporaryChanges(Topology topology)
 {
     private ImmutableList<TemporaryChange> _activeChanges = [];
 
@@ -11,23 +12,35 @@ internal sealed class TemporaryChanges(EventLog events)
     public IEnumerable<string> Describe() => _activeChanges.Select(change => change.Description);
 
     /// <summary>Applies a change. It is registered first, so that it is undone after the test even if it fails halfway.</summary>
-    public async Task<TemporaryChange> ApplyAsync(string description, Func<CancellationToken, Task> applyAsync, Func<CancellationToken, Task> undoAsync, CancellationToken cancellationToken)
+    public Task<TemporaryChange> ApplyAsync(
+        string description, Func<CancellationToken, Task> applyAsync, Func<CancellationToken, Task> undoAsync, CancellationToken token) =>
+        ApplyAsync(description, subject: description, applyAsync, undoAsync, token);
+
+    /// <summary>Applies a change that overwrites others with the same subject.</summary>
+    public async Task<TemporaryChange> ApplyAsync(
+        string description,
+        string subject,
+        Func<CancellationToken, Task> applyAsync,
+        Func<CancellationToken, Task> undoAsync,
+        CancellationToken cancellationToken)
     {
         TemporaryChange? change = null;
-        change = new TemporaryChange(events, description, async token =>
+        change = new TemporaryChange(topology.Events, description, async token =>
         {
             await undoAsync(token).ConfigureAwait(false);
             ImmutableInterlocked.Update(ref _activeChanges, changes => changes.Remove(change!));
-            events.Append(new Note($"undone: {description}"));
+            topology.Events.Append(new Note($"undone: {description}"));
         });
         ImmutableInterlocked.Update(ref _activeChanges, changes => changes.Add(change));
+        topology.AddChangeOfTest(description, subject, () => !change.IsUndone, change.UndoAsync);
         await applyAsync(cancellationToken).ConfigureAwait(false);
-        events.Append(new Note(description));
+        topology.Events.Append(new Note(description));
         return change;
     }
 
     /// <summary>Says that something on a running deployment is not undone, because somebody else may have done it.</summary>
-    public void NoteLeftAlone(string description) => events.Append(new Note($"{description} is left alone: others may have set it"));
+    public void NoteLeftAlone(string description) =>
+        topology.Events.Append(new Note($"{description} is left alone: others may have set it"));
 
     /// <summary>Returns the servers on which a change must be undone: those that run. Others start with their original settings.</summary>
     /// <exception cref="ArangoRequestException">One is suspended and would keep the change. It is undone after the test, when all servers have been resumed.</exception>

@@ -15,6 +15,9 @@ namespace Armadillo.Testing.ArangoDb;
 /// <summary>Registers the ArangoDB kit.</summary>
 public static class ArangoDbServiceCollectionExtensions
 {
+    /// <summary>The manual of ArangoDB 3.12 shows 286 MiB for an idle single server, and under 190 MiB in a cluster.</summary>
+    private const double SingleServerMemoryFactor = 1.25;
+
     private const string ResetAdvice =
         $"To have the data reset after each test, set {nameof(ArangoSpec.ResetData)} = true in the spec, or ArangoDb:ResetData in "
         + $"armadillo.json. {DefaultsLevels.Level2Advice}";
@@ -42,6 +45,7 @@ public static class ArangoDbServiceCollectionExtensions
             .WithType(static topology => (topology as ArangoCluster)?.Agency ?? (topology as ArangoAgency)?.InjectedAgency)
             .WithTestResource(TestDatabaseFactory.CreateAsync, TestDatabaseFactory.DeleteAsync)
             .WithBaselines(CreateBaselines, static spec => spec.Parts.Any(part => part.Source is ArangoSpec { ResetData: true }))
+            .WithMemoryFactor(ArangoRole.SingleServer.ToRoleName(), SingleServerMemoryFactor)
             .WithResetWarning(FindResetWarning)
             .WithStateHint(FindEarlierWritesAsync)
             .WithRequestHint<TestDatabase>(ListingHint.Explain)

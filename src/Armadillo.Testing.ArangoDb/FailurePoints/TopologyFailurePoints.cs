@@ -84,6 +84,11 @@ internal sealed class TopologyFailurePoints(
         Announce(point);
         var held = new HeldFailurePoint(this, point);
         point.Held = topology.TryHold(held) ? held : null;
+        topology.AddChangeOfTest($"{point}", subject: name, () => !point.IsCleared, async token =>
+        {
+            await point.ClearAsync(token).ConfigureAwait(false);
+            await RestoreStartupPointsAsync(token).ConfigureAwait(false);
+        });
         return point;
     }
 
@@ -102,6 +107,12 @@ internal sealed class TopologyFailurePoints(
         }
 
         var clearedServers = SelectRunning(servers);
+        if (clearedServers.Exists(server => getStartupPoints(server.Role).Count > 0))
+        {
+            const string Change = "clearing the failure points of the startup options";
+            topology.AddChangeOfTest(Change, subject: Change, isActive: static () => true, RestoreStartupPointsAsync);
+        }
+
         await Task.WhenAll(clearedServers.Select(server => ClearAllAsync(server, cancellationToken))).ConfigureAwait(false);
         var clearedPoints = _activePoints.FindAll(point => point.Servers.All(clearedServers.Contains));
         ImmutableInterlocked.Update(ref _activePoints, points => points.RemoveRange(clearedPoints));
@@ -118,6 +129,8 @@ internal sealed class TopologyFailurePoints(
     {
         ArgumentNullException.ThrowIfNull(server);
         using var expectedCrash = topology.CrashReports.Expect(server.Instance);
+        topology.AddChangeOfTest(
+            $"the crash of {server.Name}", subject: server.Name, () => server.State == InstanceState.Stopped, server.Instance.StartAsync);
         try
         {
             var response = await server.SendAsync(HttpMethod.Put, $"{DebugRoot}/crash", null, cancellationToken).ConfigureAwait(false);

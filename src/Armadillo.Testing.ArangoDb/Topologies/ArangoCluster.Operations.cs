@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Topologies;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -53,6 +54,7 @@ public sealed partial class ArangoCluster
     {
         ValidateServer(server, ArangoRole.Agent, ArangoRole.DbServer, ArangoRole.Coordinator);
         ArgumentNullException.ThrowIfNull(options);
+        Topology.ThrowIfShared($"Stopping {server.Name}");
         var previousArguments = server.Instance.Plan.Arguments;
         return Changes.ApplyAsync(
             $"{server.Name} restarted with {string.Join(' ', options.Names)}",

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Specs;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -119,6 +120,7 @@ public sealed partial class ArangoCluster
         var number = _lastServerNumbers.AddOrUpdate(role, _ => GetNextNumber(), (_, last) => Math.Max(last + 1, GetNextNumber()));
         var servers = Servers.ToList();
         var name = Spec.GetServerName(role, number);
+        Topology.ThrowIfShared($"Adding {name}");
         ArangoServer? addedServer = null;
         await Changes.ApplyAsync(
             $"{name} added",

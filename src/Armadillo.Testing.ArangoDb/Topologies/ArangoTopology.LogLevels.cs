@@ -21,6 +21,7 @@ public abstract partial class ArangoTopology
         var previousLevels = new Dictionary<ArangoServer, string>();
         return Changes.ApplyAsync(
             $"log level {topic}={level.ToString().ToLowerInvariant()} of {string.Join(", ", selected.Select(s => s.Name))}",
+            subject: $"log level {topic}",
             async token =>
             {
                 var levels = await Task.WhenAll(selected.Select(server => ReadLogLevelAsync(server, topic, token))).ConfigureAwait(false);

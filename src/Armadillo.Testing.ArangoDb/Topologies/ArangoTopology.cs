@@ -27,7 +27,7 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         Spec = spec;
         _servers = new ServerList(() => GetInstances(topology, spec), CreateServer);
         TopologyFailurePoints = new TopologyFailurePoints(topology, Servers, spec.GetStartupFailurePoints);
-        Changes = new TemporaryChanges(topology.Events);
+        Changes = new TemporaryChanges(topology);
         topology.CrashReports.AddDetails(_ => TopologyFailurePoints.Describe().Concat(Changes.Describe())
             .Concat(AgencyDumpFiles.StartWritingAfterCrash(spec.Clients, topology, Servers, Token)));
 

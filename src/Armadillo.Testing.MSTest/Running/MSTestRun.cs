@@ -5,7 +5,7 @@ using Armadillo.Testing.Adapters;
 namespace Armadillo.Testing.MSTest.Running;
 
 /// <summary>One attempt at a test of MSTest, or at one of its data rows. Output and attachments are collected and added to the result.</summary>
-internal sealed class MSTestRun(ITestMethod method) : ITestRun
+internal sealed class MSTestRun(ITestMethod method) : ITestRun, IServiceProvider
 {
     // MSTest itself creates the class, so the run cannot be passed as an argument.
     public static AsyncLocal<MSTestRun?> Current { get; } = new();
@@ -23,6 +23,8 @@ internal sealed class MSTestRun(ITestMethod method) : ITestRun
     public TestContext? Context { get; set; }
 
     public CancellationToken CancellationToken => Context?.CancellationToken ?? CancellationToken.None;
+
+    public object? GetService(Type serviceType) => serviceType == typeof(TestContext) ? Context : null;
 
     public void WriteOutput(string text)
     {

@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Postgres;
 
@@ -16,6 +18,7 @@ public sealed class PgBouncerConsole
     private const int ProtocolVersion = 196608;
     private const int MaxMessageLength = 16 * 1024 * 1024;
 
+    private readonly ConcurrentDictionary<string, bool> _pausedDatabases = [];
     private readonly int _port;
     private readonly string _user;
     private readonly string _password;
@@ -27,6 +30,9 @@ public sealed class PgBouncerConsole
         _user = user;
         _password = password;
     }
+
+    /// <summary>The topology of a console that tests can use; otherwise null.</summary>
+    internal Topology? Topology { get; set; }
 
     /// <summary>Whether a command has paused all databases. PgBouncer itself tells only from version 1.19 on.</summary>
     internal bool IsPausedAsWhole { get; set; }
@@ -66,12 +72,16 @@ public sealed class PgBouncerConsole
         }
 
         await ExecuteAsync($"PAUSE {PostgresAccess.Quote(database)}", cancellationToken).ConfigureAwait(false);
+        var pause = $"the pause of {database} in PgBouncer";
+        _pausedDatabases[database] = true;
+        Topology?.AddChangeOfTest(pause, pause, () => _pausedDatabases.ContainsKey(database), token => ResumeAsync(database, token));
     }
 
     /// <summary>Lets the clients of a paused database continue.</summary>
     public async Task ResumeAsync(string database, CancellationToken cancellationToken = default)
     {
         await ExecuteAsync($"RESUME {PostgresAccess.Quote(database)}", cancellationToken).ConfigureAwait(false);
+        _pausedDatabases.TryRemove(database, out _);
         if (_waitTimeout is not null && (await ExecuteAsync("SHOW DATABASES", cancellationToken).ConfigureAwait(false)).All(row => row["paused"] == "0"))
         {
             await WaitUntilServedAsync(TimeSpan.FromSeconds(double.Parse(_waitTimeout, CultureInfo.InvariantCulture)), cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Replication;
 
@@ -13,6 +14,9 @@ public sealed class PostgresReplica
 
     private readonly PostgresServer _primary;
     private readonly int _index;
+
+    /// <summary>Whether a test that shares the servers has paused the replay, as opposed to the fixture.</summary>
+    private volatile bool _isPausedByTest;
 
     internal PostgresReplica(PostgresServer primary, Instance instance, int index)
     {
@@ -59,6 +63,8 @@ public sealed class PostgresReplica
     public async Task PromoteAsync(CancellationToken cancellationToken = default)
     {
         await ThrowUnlessReplicaAsync(cancellationToken).ConfigureAwait(false);
+        var promotion = $"the promotion of {Instance.Name}";
+        _primary.Topology.AddChangeOfTest(promotion, subject: promotion, isActive: static () => true, undoAsync: null);
         var query = string.Create(CultureInfo.InvariantCulture, $"SELECT pg_promote(true, {PromotionSeconds})");
         var results = await _primary.Topology
             .CancelOnCrashAsync(token => Client.QueryAsync(query, row => row.GetBoolean(0), token), cancellationToken)
@@ -74,6 +80,12 @@ public sealed class PostgresReplica
     public async Task PauseReplayAsync(CancellationToken cancellationToken = default)
     {
         await ThrowUnlessReplicaAsync(cancellationToken).ConfigureAwait(false);
+        if (!(await ReplicaStatus.ReadAsync(Client, cancellationToken).ConfigureAwait(false)).IsPaused || _isPausedByTest)
+        {
+            var pause = $"the pause of {Instance.Name}";
+            _isPausedByTest = _primary.Topology.IsShared();
+            _primary.Topology.AddChangeOfTest(pause, subject: pause, () => _isPausedByTest, ResumeReplayAsync);
+        }
 
         // That is only a request, and the record that is being replayed would still take effect.
         await Client.ExecuteAsync(["SELECT pg_wal_replay_pause()"], cancellationToken).ConfigureAwait(false);
@@ -92,6 +104,7 @@ public sealed class PostgresReplica
     {
         await ThrowUnlessReplicaAsync(cancellationToken).ConfigureAwait(false);
         await Client.ExecuteAsync(["SELECT pg_wal_replay_resume()"], cancellationToken).ConfigureAwait(false);
+        _isPausedByTest = false;
     }
 
     /// <inheritdoc/>

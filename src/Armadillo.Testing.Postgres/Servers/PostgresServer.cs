@@ -41,6 +41,7 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
         Spec = spec;
         PgBouncer = topology.Instances.FirstOrDefault(instance => instance.Name == PgBouncerBuilder.GetName(spec.Name));
         PgBouncerConsole = PgBouncer is null ? null : PgBouncerConsole.FromInstance(PgBouncer);
+        PgBouncerConsole?.Topology = topology;
         SuperuserClient = new SuperuserClient(Instance, Access);
         KeptConnections = new KeptConnections(SuperuserClient, MayKeepConnection);
         Instances = new PostgresInstances(this);

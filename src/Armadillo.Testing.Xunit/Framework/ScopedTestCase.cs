@@ -191,13 +191,23 @@ internal sealed class ScopedTestRunner(
         return Tuple.Create(result?.Item1 ?? 0m, (result?.Item2 ?? "") + testRun.Output);
     }
 
-    protected override Task<decimal> InvokeTestMethodAsync(ExceptionAggregator aggregator) => new ScopedTestInvoker(
-        _scope!, Test, MessageBus, TestClass, ConstructorArguments, TestMethod, TestMethodArguments, BeforeAfterAttributes, aggregator, CancellationTokenSource).RunAsync();
+    protected override Task<decimal> InvokeTestMethodAsync(ExceptionAggregator aggregator)
+    {
+        // Not earlier, because a service may write to the output of the test, which xUnit has just opened.
+        aggregator.Run(() => ConstructorArguments = _scope!.CompleteArguments(ConstructorArguments)!);
+        if (aggregator.HasExceptions)
+        {
+            return Task.FromResult(0m);
+        }
+
+        return new ScopedTestInvoker(
+            _scope!, Test, MessageBus, TestClass, ConstructorArguments, TestMethod, TestMethodArguments, BeforeAfterAttributes, aggregator,
+            CancellationTokenSource).RunAsync();
+    }
 
     private Task<Tuple<decimal, string>> InvokeInScopeAsync(TestScope scope, ExceptionAggregator aggregator)
     {
         _scope = scope;
-        ConstructorArguments = scope.CompleteArguments(ConstructorArguments)!;
         return base.InvokeTestAsync(aggregator);
     }
 }

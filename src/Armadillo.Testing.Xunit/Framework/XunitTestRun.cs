@@ -1,10 +1,11 @@
+using System.Globalization;
 using System.Text;
 using Xunit.Abstractions;
 
 namespace Armadillo.Testing.Xunit.Framework;
 
 /// <summary>A test of xUnit v2. Its output is collected and added to the test's own output at the end. Attachments are paths in the output.</summary>
-internal sealed class XunitTestRun(ITest test, CancellationToken cancellationToken) : ITestRun
+internal sealed class XunitTestRun(ITest test, CancellationToken cancellationToken) : ITestRun, IServiceProvider, ITestOutputHelper
 {
     private readonly StringBuilder _output = new();
 
@@ -33,4 +34,12 @@ internal sealed class XunitTestRun(ITest test, CancellationToken cancellationTok
     }
 
     public void Attach(string name, string path) => WriteOutput($"attached: {name} ({path})");
+
+    /// <summary>xUnit creates its own output only for a class that asks for it.</summary>
+    public object? GetService(Type serviceType) => serviceType == typeof(ITestOutputHelper) ? this : null;
+
+    void ITestOutputHelper.WriteLine(string message) => WriteOutput(message);
+
+    void ITestOutputHelper.WriteLine(string format, params object[] args) =>
+        WriteOutput(string.Format(CultureInfo.CurrentCulture, format, args));
 }

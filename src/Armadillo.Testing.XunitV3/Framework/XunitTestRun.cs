@@ -5,13 +5,23 @@ using Xunit.v3;
 namespace Armadillo.Testing.XunitV3.Framework;
 
 /// <summary>One test of xUnit v3: its output, its attachments and its token are xUnit's.</summary>
-internal sealed class XunitTestRun(IXunitTest test, ITestContext context) : ITestRun
+internal sealed class XunitTestRun(IXunitTest test, ITestContext context) : ITestRun, IServiceProvider
 {
     public TestIdentity Test { get; } = new(test.UniqueID, test.TestDisplayName, test.TestCase.TestClassName, test.TestCase.TestMethodName);
 
     public CancellationToken CancellationToken { get; } = context.CancellationToken;
 
     public int OutputLength => context.TestOutputHelper?.Output.Length ?? 0;
+
+    public object? GetService(Type serviceType)
+    {
+        if (serviceType == typeof(ITestOutputHelper))
+        {
+            return context.TestOutputHelper;
+        }
+
+        return serviceType == typeof(ITestContextAccessor) ? TestContextAccessor.Instance : null;
+    }
 
     public void WriteOutput(string text)
     {

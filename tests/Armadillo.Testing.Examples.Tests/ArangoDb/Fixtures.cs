@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Examples.ArangoDb.Fixtures;
 
@@ -98,6 +99,29 @@ public sealed class DiskTests(ArangoServer server, IFailurePoints failurePoints,
 
         Assert.Contains("SIGKILL", report.ToText(), StringComparison.Ordinal);
         Assert.Single(await server.QueryAsync("FOR p IN products RETURN p"));
+    }
+}
+#endregion
+
+#region docs/servers/arangodb.md
+public sealed class Products(TestDatabase database)
+{
+    public Task AddAsync(string key) => database.InsertAsync("products", new JsonObject { ["_key"] = key });
+}
+
+public sealed class ShopWithServices() : SingleServerFixture(ArangoMigration.FromFile("products.json"))
+{
+    protected override void ConfigureServices(IServiceCollection services) => services.AddScoped<Products>();
+}
+
+public sealed class RepositoryTests(Products products, TestDatabase database) : IClassFixture<ShopWithServices>
+{
+    [Fact]
+    public async Task A_product_is_stored_in_the_database_of_the_test()
+    {
+        await products.AddAsync("milk");
+
+        Assert.Equal(2, (await database.QueryAsync("FOR p IN products RETURN p")).Count);
     }
 }
 #endregion

@@ -57,6 +57,14 @@ internal sealed class ClassSeries<TFixture>
         return await _tests.RunFailingAsync(bodyAsync);
     }
 
+    /// <summary>Runs a test that must fail with nothing but a crash.</summary>
+    public async Task<InstanceCrashedException> RunCrashingAsync(Func<Task> bodyAsync)
+    {
+        SetUpScope.Follow(() => _scope);
+        var (_, problems) = await _tests.TryRunAsync(bodyAsync, [_tests.Fixture]);
+        return Assert.IsType<InstanceCrashedException>(Assert.Single(problems));
+    }
+
     /// <summary>Runs a test that must not get as far as its body.</summary>
     /// <returns>The reason.</returns>
     public async Task<string> RunRefusedAsync() =>

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Armadillo.Testing.Hints;
 using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Tests.Baselines;
 
@@ -20,6 +22,25 @@ public sealed class TimeSummaryTests
     [InlineData(1, 1, 5)]
     public void A_few_slow_resets_or_a_few_seconds_are_not_worth_a_line(int resetCount, int slowCount, double secondsEach) =>
         Assert.Empty(Describe(resetCount, slowCount, secondsEach));
+
+    [Theory]
+    [InlineData(20, "3 equal topologies were started (6 s), because each class has servers of its own. To share them, set Tests:Sharing")]
+    [InlineData(40, null)]
+    public void Equal_starts_that_take_over_a_quarter_of_a_run_get_the_setting_that_shares_them(int runSeconds, string? expected)
+    {
+        var summary = new TimeSummary();
+        using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+        var testBed = new TestBed(typeof(FileSystem), services, new FileSpec(), admission: null, reports: null!);
+        var identity = new FixtureIdentity(this, testBed, new ServiceRegistrations([], []), createsData: false, static () => true);
+        foreach (var (begin, end) in ((int, int)[])[(0, 4), (4, 8), (5, 10)])
+        {
+            summary.EqualStarts.Add(new(identity), isReset: true, begin * Stopwatch.Frequency, end * Stopwatch.Frequency);
+        }
+
+        var lines = summary.Describe(TimeSpan.FromSeconds(runSeconds));
+
+        Assert.Equal(expected is null ? [] : [$"[TimeSummaryTests] {expected} to EqualSpecs."], lines);
+    }
 
     [Fact]
     public void Restarts_between_classes_are_named_however_many_tests_each_class_has()

@@ -34,7 +34,7 @@ public sealed class FixtureLifetimeTests : ShellRunTestBase
             await fixture.ResetAsync();
         });
 
-        Assert.Contains("cannot be reset: removed was removed.", Assert.Single(problems).Message, StringComparison.Ordinal);
+        Assert.Matches("cannot be reset: after [^:]+: removed was removed[.]", Assert.Single(problems).Message);
     }
 
     [Fact]

@@ -182,7 +182,7 @@ public sealed class TestOptions
     internal bool SharesData { get; set; }
 
     /// <summary>
-    /// The behavior of the tests that follow a crash. By default, they fail immediately with the cause; at level 2, they get new servers.
+    /// The behavior of the tests that follow a crash. By default, they fail immediately with the cause; at level 2, they run.
     /// </summary>
     public CrashBehavior AfterCrash { get; set; } = CrashBehavior.FailFast;
 
@@ -308,8 +308,8 @@ public sealed class TestOptions
     public TimeSpan CleanupTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Memory in bytes reserved for the start of one instance, when topologies of one assembly start in parallel: a start waits
-    /// while the starts in progress need more than is available. Default: 256 MiB.
+    /// The estimated memory of one instance, in bytes. A topology waits with its start while that much is not free for each of its
+    /// instances, unless no other servers of the run can stop first. Default: 256 MiB.
     /// </summary>
     public long ReservedMemoryPerInstance { get; set; } = 256L * 1024 * 1024;
 }
@@ -361,7 +361,10 @@ public enum CrashBehavior
     /// <summary>The following tests fail immediately with the cause.</summary>
     FailFast,
 
-    /// <summary>A fresh topology is started before the next test. The crashed one is stopped, and its directory is kept.</summary>
+    /// <summary>
+    /// A fresh topology is started before the next test. The crashed one is stopped, and its directory is kept. Servers that a class
+    /// set-up or an application in the test process relies on are restarted and reset instead.
+    /// </summary>
     FreshTopology,
 }
 

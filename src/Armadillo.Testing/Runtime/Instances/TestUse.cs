@@ -5,6 +5,9 @@ namespace Armadillo.Testing.Instances;
 /// <summary>How tests use a topology at the moment.</summary>
 internal sealed class TestUse(string topology)
 {
+    public const string ExclusiveAccessAdvice = "Ask for Topology or IFaults in the constructor of the test class, or put "
+        + "[ExclusiveAccess] on it; then each of its tests has the topology to itself.";
+
     /// <summary>Whether tests use it in parallel, so that none of them may disturb an instance.</summary>
     public bool IsShared { get; set; }
 
@@ -28,6 +31,11 @@ internal sealed class TestUse(string topology)
 
     public Visitors Visitors { get; } = new();
 
+    public SharedChanges SharedChanges { get; } = new();
+
+    /// <summary>The test and the reason for which a fresh topology has replaced this one; null before that.</summary>
+    public string? ReplacedBecause { get; set; }
+
     /// <summary>Called by the code that sets a failure point; null for a topology without a fixture.</summary>
     public Action? OnFailurePointSet { get; set; }
 
@@ -40,7 +48,7 @@ internal sealed class TestUse(string topology)
             var tests = SharesData ? "run in parallel (TestsShareData)" : "each use only something of their own, such as a database";
             throw new InvalidOperationException(
                 $"{operation} would disturb other tests: topology '{topology}' is shared by tests that {tests}. {alternative}"
-                + "Ask for Topology or IFaults in the constructor of the test class, or put [ExclusiveAccess] on it; then each of its tests has the topology to itself.");
+                + ExclusiveAccessAdvice);
         }
     }
 }

@@ -18,7 +18,7 @@ public interface ITestResourceFactory
     /// <returns>An object of <see cref="Type"/>.</returns>
     Task<object> CreateAsync(ITestRun test, CancellationToken cancellationToken);
 
-    /// <summary>Removes it after the test. Not called when an instance has crashed.</summary>
+    /// <summary>Removes it after the test. After a crash, it is called only if the servers are restarted.</summary>
     /// <param name="resource">What <see cref="CreateAsync"/> returned.</param>
     /// <param name="outcome">How the test ended.</param>
     Task ReleaseAsync(object resource, TestOutcome outcome);

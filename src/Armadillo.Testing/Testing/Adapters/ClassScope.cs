@@ -26,7 +26,7 @@ public sealed class ClassScope
     /// <summary>One argument for each parameter of the constructor; <see cref="Missing"/> for what the scope of a test supplies.</summary>
     public IReadOnlyList<object?> Arguments { get; }
 
-    /// <summary>The fixtures that the class uses: those among its arguments and its type arguments.</summary>
+    /// <summary>The fixtures that the class uses: its arguments, its type arguments and those of its services.</summary>
     public IReadOnlyList<ITopologyFixture> Fixtures { get; }
 
     private ReusedApplications? Applications { get; init; }
@@ -63,7 +63,12 @@ public sealed class ClassScope
             await Task.WhenAll([.. startTasks.OfType<Task>(), .. typeArguments]).ConfigureAwait(false);
             List<object?> completeArguments = [.. arguments.Zip(startTasks, (argument, start) => start is null ? argument : start.GetAwaiter().GetResult())];
             List<ITopologyFixture> fixtures = [.. completeArguments.OfType<ITopologyFixture>().Concat(await Task.WhenAll(typeArguments).ConfigureAwait(false)).Distinct()];
-            var services = new TestServices(assemblyRun, null, testClass, fixtures);
+            while (new TestServices(assemblyRun, testClass, fixtures, held: []).ListMissingFixtures() is [var missing, ..])
+            {
+                fixtures.Add(await StartAsync(missing).ConfigureAwait(false));
+            }
+
+            var services = new TestServices(assemblyRun, testClass, fixtures, held: []) { FrameworkArguments = completeArguments };
             return new ClassScope(testClass, completeArguments, fixtures, classFixtures, services) { Applications = applications };
         }
         catch (Exception e)

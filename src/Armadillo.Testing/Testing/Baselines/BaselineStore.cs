@@ -76,6 +76,10 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
         DeleteExcept([]);
     }
 
+    /// <summary>Returns whether a reset has something to return to.</summary>
+    public bool HasCaptured(Topology topology) =>
+        _ofFixture?.Topology == topology && GetActive(topology) is { State: not BaselineState.Missing, Servers.Count: > 0 };
+
     /// <summary>Returns whether the servers are known to be at a baseline.</summary>
     public bool IsAt(TopologyBaseline baseline) => GetActive(baseline.Topology) == baseline && !_mayHaveChanged;
 

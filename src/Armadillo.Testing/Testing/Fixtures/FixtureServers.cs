@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
@@ -177,7 +178,14 @@ internal sealed class FixtureServers(FixtureDefinition definition)
             CheckWithoutAdapter(plan.TestBed.Options);
         }
 
+        var begin = Stopwatch.GetTimestamp();
         await plan.TestBed.StartOrDisposeAsync(isCopy: false, cancellationToken).ConfigureAwait(false);
+        if (plan.CouldBeShared)
+        {
+            var isReset = SetUpData.Of(plan.TestBed).IsReset(plan.TestBed);
+            Run?.TimeSummary.EqualStarts.Add(plan.Identity, isReset, begin, Stopwatch.GetTimestamp());
+        }
+
         Use(plan.TestBed, plan.Sharing);
     }
 

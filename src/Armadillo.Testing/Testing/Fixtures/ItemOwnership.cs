@@ -1,11 +1,12 @@
 using System.ComponentModel;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Instances;
 using Armadillo.Testing.Ownership;
 
 namespace Armadillo.Testing.Kits;
 
-/// <summary>For kits: tells what a test creates with the kit's methods from what the code under test leaves behind.</summary>
+/// <summary>For kits: tells what a test creates or changes with the kit's methods from what the code under test leaves behind.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ItemOwnership
 {
@@ -32,6 +33,30 @@ public static class ItemOwnership
     {
         ArgumentNullException.ThrowIfNull(topology);
         TryAddCallerAsVisitor(topology);
+    }
+
+    /// <summary>
+    /// Undoes a change at the end of the calling test if that test shares the servers, and warns that the change can hit other tests.
+    /// Does nothing for a test with exclusive access, whose changes the kit's cleanup or reset undoes.
+    /// </summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="description">The change in words.</param>
+    /// <param name="subject">Equal for changes of which one overwrites another. They are undone when the last of their tests ends.</param>
+    /// <param name="isActive">Returns false once the change has been undone.</param>
+    /// <param name="undoAsync">Undoes the change; <see langword="null"/> if only fresh servers can.</param>
+    public static void AddChangeOfTest(
+        this Topology topology, string description, string subject, Func<bool> isActive, Func<CancellationToken, Task>? undoAsync)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        var test = TestScope.Running;
+        if (test?.Leases.All.FirstOrDefault(other => other.Topology == topology) is not { IsShared: true } lease)
+        {
+            return;
+        }
+
+        topology.Parts.Use.SharedChanges.Add(lease, new SharedChange(description, subject, isActive, undoAsync));
+        lease.WarnOnce($"{test.TestClass.Name} shares its servers, so its change can hit other tests: {description}. "
+            + TestUse.ExclusiveAccessAdvice);
     }
 
     private static bool TryAddCallerAsVisitor(Topology topology)

@@ -35,6 +35,9 @@ internal sealed record FixtureDefinition
     /// <summary>Adds the services that every fixture with this type of spec has.</summary>
     public required Action<IServiceCollection> AddDefaultServices { get; init; }
 
+    /// <summary>Adds the services that depend on the fixture, such as the kits of a system.</summary>
+    public required Action<IServiceCollection> AddKitServices { get; init; }
+
     public required Action<IServiceCollection> ConfigureServices { get; init; }
 
     public required Func<IServiceProvider, ITopologySpec> CreateSpec { get; init; }
@@ -48,7 +51,11 @@ internal sealed record FixtureDefinition
 /// <param name="TestBed">The services and the spec.</param>
 /// <param name="Identity">Describes the fixture, for the comparison with others.</param>
 /// <param name="Sharing">Which other fixtures may use the servers.</param>
-internal sealed record FixturePlan(TestBed TestBed, Lazy<FixtureIdentity> Identity, Sharing Sharing);
+internal sealed record FixturePlan(TestBed TestBed, Lazy<FixtureIdentity> Identity, Sharing Sharing)
+{
+    /// <summary>Whether only the default of the option Sharing keeps the classes with equal fixtures from sharing their servers.</summary>
+    public bool CouldBeShared { get; init; }
+}
 
 /// <summary>Builds the service container and the spec of a fixture. Nothing is started yet.</summary>
 internal static class TestBedFactory
@@ -73,6 +80,8 @@ internal static class TestBedFactory
             collection.Configure<TestOptions>(static options => options.SharesData = true);
         }
 
+        definition.AddKitServices(collection);
+        var ofLibrary = collection.ToList();
         definition.ConfigureServices(collection);
         var registrations = new ServiceRegistrations(defaultServices, [.. collection]);
         if (assemblyRun is not null && !HasOwnLogging(collection))
@@ -80,7 +89,8 @@ internal static class TestBedFactory
             collection.Replace(ServiceDescriptor.Singleton(assemblyRun.LoggerFactory));
         }
 
-        var services = collection.BuildServiceProvider();
+        var container = new ServiceContainer(collection, ofLibrary) { Assembly = assemblyRun?.Container };
+        var services = container.Services;
         try
         {
             var options = services.GetRequiredService<IOptions<TestOptions>>().Value;
@@ -111,10 +121,13 @@ internal static class TestBedFactory
             // Equal fixtures must get the same result, or they would no longer share their servers.
             services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.Lifecycle.ObservesClients = services
                 .GetServices<KitFailurePoints>()
-                .Any(points => observation.AsksFor(points.Type, mayShareWith: other => isShared && equal.MayInclude(other)));
+                .Any(points => container.HasServiceThatAsksFor(points.Type)
+                    || observation.AsksFor(points.Type, mayShareWith: other => isShared && equal.MayInclude(other)));
             var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
             {
                 Summary = assemblyRun?.TimeSummary,
+                Owners = assemblyRun is null ? null : new TestBedOwners(assemblyRun, definition.Fixture.Owners),
+                Recovery = assemblyRun is null ? null : new CrashRecovery(),
                 WarnOnce = assemblyRun is null ? null : assemblyRun.WarnOnce,
                 OnStarted = topology =>
                 {
@@ -126,6 +139,7 @@ internal static class TestBedFactory
                     }
                 },
             };
+            container.Attach(testBed);
             ApplyAssumptions(testBed, assemblyRun);
             var identity = new Lazy<FixtureIdentity>(() => Identify(definition, testBed, registrations));
             var facts = ReadFacts(definition, testBed, identity) with
@@ -133,7 +147,11 @@ internal static class TestBedFactory
                 HasAdapter = assemblyRun is not null,
                 IsStartedByCode = needsOwnServers,
             };
-            return new FixturePlan(testBed, identity, Sharing.Decide(facts));
+            return new FixturePlan(testBed, identity, Sharing.Decide(facts))
+            {
+                CouldBeShared = facts is { Setting: TopologySharing.Fixture, BelongsToClass: true, HasApplication: false }
+                    && FindConfiguredSharing(services, fallback: TopologySharing.EqualSpecs) == TopologySharing.EqualSpecs,
+            };
         }
         catch
         {

@@ -332,6 +332,9 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     protected virtual TSpec Configure(TSpec spec) => spec;
 
     /// <summary>Override this method to change options or add services. The default implementation does nothing.</summary>
+    /// <remarks>
+    /// A scoped or transient service can ask for whatever the constructor of a test class can, and gets the same object as its test.
+    /// </remarks>
     protected virtual void ConfigureServices(IServiceCollection services)
     {
     }
@@ -387,7 +390,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
                 TSpec.AddConfigurationSections(services);
                 new TSpec().AddServices(services);
             },
-            ConfigureServices = services =>
+            AddKitServices = services =>
             {
                 if (BaselineAfterStartup)
                 {
@@ -395,8 +398,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
                 }
 
                 ConfigureKitServices(services);
-                ConfigureServices(services);
             },
+            ConfigureServices = ConfigureServices,
             CreateSpec = CreateConfiguredSpec,
             OnStartedAsync = onStartedAsync,
         });

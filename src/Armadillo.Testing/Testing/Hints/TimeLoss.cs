@@ -52,6 +52,11 @@ internal sealed record TimeLoss(string Cause, string? Remedy)
 
     public static TimeLoss OfStartup(string remedy) => new("the schema changed in tests that started an application", remedy);
 
+    public static TimeLoss OfEqualStarts(bool isReset) => new(
+        "each class has servers of its own",
+        $"To share them, set Tests:{nameof(TestOptions.Sharing)} to {nameof(TopologySharing.EqualSpecs)}."
+            + (isReset ? "" : " They are not reset, so classes then see each other's data."));
+
     public static TimeLoss OfTurns(string obstacle) => new(obstacle, "Tests that ask only for an isolated resource run in parallel.");
 
     public override string ToString() => Remedy is null ? $"{Cause}." : $"{Cause}. {Remedy}";

@@ -3,6 +3,7 @@ using Armadillo.Testing.Idle;
 using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Recordings;
 using Armadillo.Testing.Records;
+using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Kits;
@@ -22,7 +23,7 @@ public sealed class KitBuilder<TServer>
     /// </summary>
     /// <typeparam name="TResource">Something isolated on the server, for example a database.</typeparam>
     /// <param name="createAsync">Creates it for a test that is about to begin.</param>
-    /// <param name="deleteAsync">Removes it after the test. Not called when an instance has crashed.</param>
+    /// <param name="deleteAsync">Removes it after the test. After a crash, it is called only if the servers are restarted.</param>
     public KitBuilder<TServer> WithTestResource<TResource>(Func<TServer, CancellationToken, Task<TResource>> createAsync, Func<TServer, TResource, Task> deleteAsync)
         where TResource : class
     {
@@ -105,6 +106,18 @@ public sealed class KitBuilder<TServer>
         _services.AddSingleton(provider => new KitRequestHint(typeof(TResource), (request, status) => provider
             .GetRequiredService<KitServers<TServer>>().All
             .Select(server => explain(server, request, status)).FirstOrDefault(hint => hint is not null)));
+        return this;
+    }
+
+    /// <summary>Corrects the estimated memory of some instances, which a start waits for.</summary>
+    /// <param name="role">The role of the instances.</param>
+    /// <param name="factor">How many times they need <see cref="TestOptions.ReservedMemoryPerInstance"/>; more than 0.</param>
+    /// <returns>This builder.</returns>
+    public KitBuilder<TServer> WithMemoryFactor(string role, double factor)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(role);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(factor);
+        _services.AddSingleton(new KitMemory(role, factor));
         return this;
     }
 

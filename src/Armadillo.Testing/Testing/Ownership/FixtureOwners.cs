@@ -9,6 +9,7 @@ internal sealed class FixtureOwners
 {
     private readonly ConditionalWeakTable<object, object?> _owners = [];
     private volatile bool _includesRun;
+    private volatile bool _outlivesClasses;
     private volatile bool _isSupplied;
     private volatile TestIdentity? _disposingTest;
 
@@ -39,9 +40,21 @@ internal sealed class FixtureOwners
             + "call of Dispose or DisposeAsync.";
     }
 
-    public void Add(SetUpScope scope) => _owners.TryAdd(scope.SetUp, null);
+    public void Add(SetUpScope scope)
+    {
+        _owners.TryAdd(scope.SetUp, null);
+        _outlivesClasses |= scope.IsWholeRun;
+    }
 
     public void Add(TestScope test) => _owners.TryAdd(test, null);
+
+    /// <summary>Returns the class, set-ups and tests at whose end the fixture may stop; none if it lasts for the whole run.</summary>
+    public List<object> ListTemporary()
+    {
+        var running = _owners.Select(entry => entry.Key)
+            .Where(owner => owner is SetUp { Phase: not SetUpPhase.Ended } or TestScope { Leases.HasEnded: false });
+        return _includesRun || _outlivesClasses ? [] : [.. running.Append(Class).OfType<object>()];
+    }
 
     /// <summary>Returns whether a scope owns the fixture, or anything around that scope does.</summary>
     public bool Includes(SetUpScope? scope) => _includesRun || (scope?.SetUp.Chain ?? []).Any(level => _owners.TryGetValue(level, out _));

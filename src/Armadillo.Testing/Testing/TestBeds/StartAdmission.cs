@@ -1,66 +1,185 @@
+using System.Globalization;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hints;
 
 namespace Armadillo.Testing.TestBeds;
 
 /// <summary>
-/// Lets the topologies of one assembly start in parallel as long as memory is available. When nothing can free memory and no
-/// start is in progress, one is admitted anyway.
+/// Makes each start of a run wait while its estimated memory is not free. When no other servers of the run are going to stop, one start at
+/// a time goes on with a warning.
 /// </summary>
-internal sealed class StartAdmission(TimeProvider time, Func<long> availableMemory, Func<Task<bool>> tryFreeMemory)
+/// <param name="time">Measures the waits.</param>
+/// <param name="getFreeMemory">Returns the free memory in bytes.</param>
+/// <param name="tryFreeMemoryAsync">Stops an unused topology, and returns whether there was one.</param>
+internal sealed class StartAdmission(TimeProvider time, Func<long> getFreeMemory, Func<Task<bool>> tryFreeMemoryAsync)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Classes that run no test for so long may need the worker that a waiting start blocks.</summary>
+    private static readonly TimeSpan _stallTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>A test that takes so long may itself be waiting for the start, through a lock of the user.</summary>
+    private static readonly TimeSpan _longTestTimeout = TimeSpan.FromMinutes(2);
+
     private readonly Lock _lock = new();
-    private readonly List<long> _admittedBytes = [];
-    private TaskCompletionSource _released = CreateSource();
+
+    /// <summary>For each waiting test bed, the tests and classes that wait with it.</summary>
+    private readonly Dictionary<TestBed, List<object>> _waiting = [];
+    private readonly HashSet<TestBed> _starting = [];
+    private readonly HashSet<TestBed> _running = [];
+    private TaskCompletionSource _changed = CreateSource();
+
+    /// <summary>What the servers that can stop were last seen to do, and since when.</summary>
+    private Activity _activity;
+    private long _activityTimestamp;
 
     /// <summary>Waits until a start may begin. Dispose the result when the start has ended.</summary>
-    public async Task<IDisposable> AdmitAsync(long bytes, CancellationToken cancellationToken)
+    public async Task<IDisposable> AdmitAsync(TestBed testBed, CancellationToken cancellationToken)
     {
-        while (true)
+        var begin = time.GetTimestamp();
+        try
         {
-            if (TryAdmit(bytes, evenWithoutMemory: false, out var released) is { } admission)
+            while (!TryAdmit(testBed))
             {
-                return admission;
-            }
-
-            if (!await tryFreeMemory().ConfigureAwait(false))
-            {
-                if (TryAdmit(bytes, evenWithoutMemory: true, out released) is { } forcedAdmission)
+                var hasFreed = await tryFreeMemoryAsync().ConfigureAwait(false);
+                if (!hasFreed && !await WaitOrForceAsync(testBed, cancellationToken).ConfigureAwait(false))
                 {
-                    return forcedAdmission;
+                    break;
                 }
-
-                // Other processes free memory without an event.
-                await Task.WhenAny(released, Task.Delay(PollInterval, time, cancellationToken)).ConfigureAwait(false);
-                cancellationToken.ThrowIfCancellationRequested();
             }
         }
-    }
-
-    private Disposal? TryAdmit(long bytes, bool evenWithoutMemory, out Task released)
-    {
-        lock (_lock)
+        finally
         {
-            released = _released.Task;
-            if ((evenWithoutMemory && _admittedBytes.Count == 0) || availableMemory() - _admittedBytes.Sum() >= bytes)
+            if (StopWaiting(testBed))
             {
-                _admittedBytes.Add(bytes);
-                return new Disposal(() => Release(bytes));
+                testBed.Summary?.AddWait(testBed.FixtureName, TimeLoss.NoMemory, -testBed.Order, time.GetElapsedTime(begin));
             }
-
-            return null;
         }
+
+        return CreatePermit(testBed);
     }
 
-    private void Release(long bytes)
+    /// <summary>Keeps the memory of a running topology for the one that replaces it. Dispose the result when that has started.</summary>
+    public IDisposable KeepMemory(TestBed testBed)
     {
-        lock (_lock)
-        {
-            _admittedBytes.Remove(bytes);
-            _released.SetResult();
-            _released = CreateSource();
-        }
+        Change(() => _starting.Add(testBed));
+        return CreatePermit(testBed);
     }
+
+    public void NoteStarted(TestBed testBed) => Change(() => _running.Add(testBed));
+
+    public void NoteStopped(TestBed testBed) => Change(() => _running.Remove(testBed));
 
     private static TaskCompletionSource CreateSource() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private Disposal CreatePermit(TestBed testBed) => new(() => Change(() => _starting.Remove(testBed)));
+
+    private bool TryAdmit(TestBed testBed)
+    {
+        lock (_lock)
+        {
+            var needed = _starting.Append(testBed).Sum(other => (double)other.RequiredMemory);
+            if (testBed.RequiredMemory == 0 || getFreeMemory() >= needed)
+            {
+                _starting.Add(testBed);
+            }
+
+            return _starting.Contains(testBed);
+        }
+    }
+
+    /// <returns>False when waiting is of no use, and the start has been admitted.</returns>
+    private async Task<bool> WaitOrForceAsync(TestBed testBed, CancellationToken cancellationToken)
+    {
+        Task changed;
+        string? obstacle;
+        lock (_lock)
+        {
+            if (TryAdmit(testBed))
+            {
+                return false;
+            }
+
+            if (_waiting.Count == 0)
+            {
+                _activityTimestamp = time.GetTimestamp();
+            }
+
+            _waiting[testBed] = [.. testBed.Owners?.ListWaiters() ?? []];
+            changed = _changed.Task;
+            obstacle = _starting.Count == 0 ? FindObstacle() : null;
+            if (obstacle is not null)
+            {
+                _starting.Add(testBed);
+            }
+        }
+
+        if (obstacle is not null)
+        {
+            testBed.WarnOnce?.Invoke(string.Create(
+                CultureInfo.InvariantCulture,
+                $"[{testBed.FixtureName}] warning: its servers start although the estimated {testBed.RequiredMemory >> 20} MiB of memory "
+                + $"are not free, because {obstacle}. {TimeLoss.NoMemory.Remedy}"));
+            return false;
+        }
+
+        // Other processes free memory, and classes leave their servers to the pool, without an event.
+        await Task.WhenAny(changed, Task.Delay(_pollInterval, time, cancellationToken)).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return true;
+    }
+
+    /// <summary>Returns why no memory is going to become free; null while some may.</summary>
+    private string? FindObstacle()
+    {
+        var waiters = _waiting.Values.SelectMany(list => list).ToHashSet();
+        var ending = _running.Where(other => other.Owners?.CanEndWithout(other, waiters) is true).ToList();
+        if (ending.Count == 0)
+        {
+            return "no other servers of this run can stop before them";
+        }
+
+        var activity = new Activity(ending.Sum(other => other.Access.EntryCount), ending.Exists(other => other.IsBusy));
+        if (activity != _activity)
+        {
+            _activity = activity;
+            _activityTimestamp = time.GetTimestamp();
+        }
+
+        var limit = activity.IsBusy ? _longTestTimeout : _stallTimeout;
+        return time.GetElapsedTime(_activityTimestamp) < limit
+            ? null
+            : string.Create(CultureInfo.InvariantCulture, $"no test has begun on the other servers for {limit.TotalSeconds:0} s");
+    }
+
+    private bool StopWaiting(TestBed testBed)
+    {
+        lock (_lock)
+        {
+            return _waiting.Remove(testBed);
+        }
+    }
+
+    private void Change(Action change)
+    {
+        lock (_lock)
+        {
+            change();
+            _activityTimestamp = time.GetTimestamp();
+            _changed.SetResult();
+            _changed = CreateSource();
+        }
+    }
+
+    private readonly record struct Activity(long LeaseCount, bool IsBusy);
+}
+
+/// <summary>Knows which tests, set-ups and classes keep a test bed running.</summary>
+internal interface ITestBedOwners
+{
+    /// <summary>Returns those that cannot end before the test bed has started. It is called by the code of that start.</summary>
+    IEnumerable<object> ListWaiters();
+
+    /// <summary>Returns whether a running test bed can stop before the end of the run, while those that wait go on waiting.</summary>
+    bool CanEndWithout(TestBed testBed, IReadOnlySet<object> waiters);
 }

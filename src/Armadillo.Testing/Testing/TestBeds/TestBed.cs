@@ -31,6 +31,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     private volatile TimeLoss _causeOfTurns = TimeLoss.OneFixture;
     private bool _isCopy;
     private int _testCount;
+    private double _memoryShares;
 
     /// <summary>Whether a test has failed with the pending crash, so that the fixture need not report the crash again.</summary>
     private bool _isCrashReported;
@@ -62,6 +63,18 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
     /// <summary>Gets each topology when it has started, before any code of the fixture does.</summary>
     public Action<Topology>? OnStarted { get; init; }
+
+    /// <summary>Keeps the servers where fresh ones would lack data; null without an adapter.</summary>
+    public ITopologyRecovery? Recovery { get; init; }
+
+    /// <summary>Null without an adapter.</summary>
+    public ITestBedOwners? Owners { get; init; }
+
+    /// <summary>Whether a test or a set-up has the servers, or they are stopping.</summary>
+    public bool IsBusy => Access.IsHeld || IsStopping;
+
+    /// <summary>The estimated memory of its servers, in bytes. Known from the beginning of the start.</summary>
+    public long RequiredMemory => (long)(_memoryShares * Options.ReservedMemoryPerInstance);
 
     public TestBedState State => _state switch
     {
@@ -103,7 +116,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     public TestBedReports Reports => reports;
 
     /// <summary>What can be created on the topology for each test.</summary>
-    public IEnumerable<ITestResourceFactory> ResourceFactories => services.GetServices<ITestResourceFactory>();
+    public IEnumerable<ITestResourceFactory> ResourceFactories => field ??= services.GetServices<ITestResourceFactory>();
 
     /// <summary>Held by the tests that are using the topology.</summary>
     public AccessLock Access { get; } = new();
@@ -111,7 +124,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Whether the next test needs a fresh topology, so that restoring this one would be in vain.</summary>
     public bool NeedsReplacement => _replacementReason is not null;
 
-    /// <summary>The crash or change after which this topology has replaced the previous one; null when there was none.</summary>
+    /// <summary>The test and the reason for which this topology has replaced the previous one; null when there was none.</summary>
     public string? ReplacedBecause { get; private set; }
 
     /// <summary>Whether a fixture overrides <c>OnStartedAsync</c>, and so may have put something into the servers.</summary>
@@ -194,7 +207,8 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     }
 
     /// <summary>Gives the next test a fresh topology. The first reason is kept until that has started.</summary>
-    public void RequestReplacement(string reason) => _replacementReason ??= reason;
+    public void RequestReplacement(string reason) =>
+        _replacementReason ??= Topology.Events.CurrentTest is { } test && !IsStopping ? $"after {test}: {reason}" : reason;
 
     /// <summary>Lets tests fail with this sentence where they would need a fresh topology.</summary>
     public void ForbidReplacement(string obstacle) => _replacementObstacle = obstacle;
@@ -255,6 +269,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     public async Task ReplaceIfNeededAsync(CancellationToken cancellationToken)
     {
         Topology.Parts.Use.IsShared = false;
+        await RecoverIfNeededAsync(cancellationToken).ConfigureAwait(false);
         if (CheckReplacement())
         {
             await ReplaceAsync(cancellationToken).ConfigureAwait(false);
@@ -264,6 +279,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Replaces the topology in the middle of the preparation of its only fixture, which then goes on.</summary>
     public async Task StartAgainAsync(CancellationToken cancellationToken)
     {
+        using var memory = admission?.KeepMemory(this);
         RecordIfUnclean(await StopAsync().ConfigureAwait(false));
         await StartAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -286,7 +302,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
         // Not earlier, because people wait for the first test.
         if (TestCount > 0 && !IsDisposed && !_isCopy && _standby.Value is { } standby
-            && AvailableMemory.Read() >= Topology.Instances.Count * Options.ReservedMemoryPerInstance)
+            && AvailableMemory.Read() >= RequiredMemory)
         {
             standby.StartForNextRun();
         }
@@ -369,9 +385,8 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     {
         var topologySpec = spec.ToTopologySpec();
         var startTimestamp = Stopwatch.GetTimestamp();
-        using var permit = admission is null
-            ? null
-            : await admission.AdmitAsync(topologySpec.Instances.Count * Options.ReservedMemoryPerInstance, cancellationToken).ConfigureAwait(false);
+        _memoryShares = KitMemory.CountShares(services, topologySpec);
+        using var permit = admission is null ? null : await admission.AdmitAsync(this, cancellationToken).ConfigureAwait(false);
         try
         {
             Topology = await (_standby.Value?.TakeOverAsync(topologySpec, reports.OnStarting, cancellationToken) ?? Task.FromResult<Topology?>(null)).ConfigureAwait(false)
@@ -384,6 +399,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
             throw;
         }
 
+        admission?.NoteStarted(this);
         reports.OnStarted(Topology, startTimestamp);
         services.GetRequiredService<TopologyAccessor>().Set(Topology);
         Topology.Parts.Use.SharesData = SharesData;
@@ -395,21 +411,21 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         ForgetFixtures();
     }
 
-    /// <returns>False when the topology must be replaced, which needs exclusive access.</returns>
+    /// <returns>False when the topology must be recovered or replaced, which needs exclusive access.</returns>
     private async Task<bool> TryEnterAsync(bool isShared, CancellationToken cancellationToken)
     {
         await Access.EnterAsync(isShared, cancellationToken).ConfigureAwait(false);
         Topology.Parts.Use.IsShared = isShared;
         try
         {
-            if (!CheckReplacement())
+            if (!isShared)
             {
+                await ReplaceIfNeededAsync(cancellationToken).ConfigureAwait(false);
                 return true;
             }
 
-            if (!isShared)
+            if (!NeedsRecovery() && !CheckReplacement())
             {
-                await ReplaceAsync(cancellationToken).ConfigureAwait(false);
                 return true;
             }
         }
@@ -421,6 +437,47 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
         Leave();
         return false;
+    }
+
+    /// <summary>Returns whether a crash is all that is wrong with the topology, and its servers are worth keeping.</summary>
+    private bool NeedsRecovery() =>
+        Topology.CrashReports.FirstUnaccepted is not null && _unusableReason is null && !NeedsReplacement
+        && Options is { AfterCrash: CrashBehavior.FreshTopology, Sharing: not TopologySharing.Test }
+        && Recovery?.IsWorthwhile(this) is true;
+
+    /// <summary>Restarts and resets the servers after a crash. If that fails, the topology needs a replacement.</summary>
+    private async Task RecoverIfNeededAsync(CancellationToken cancellationToken)
+    {
+        if (!NeedsRecovery())
+        {
+            return;
+        }
+
+        var crash = Topology.CrashReports.FirstUnaccepted!;
+        var description = UnusableReason;
+        RecordUnreportedCrash();
+        Topology.CrashReports.Accept();
+        try
+        {
+            await Recovery!.RecoverAsync(this, crash, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            _replacementReason = e.GetFirstLine();
+        }
+
+        if ((_replacementReason ?? UnusableReason) is { } failure)
+        {
+            // A further crash follows from the first, and fails no other test.
+            _isCrashReported = true;
+            _unusableReason = $"{description}; the servers did not recover: {Topology.HideSecrets(failure)}";
+        }
+        else
+        {
+            _isCrashReported = false;
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     /// <exception cref="TopologyUnusableException">It must be replaced, and that is not possible or not wanted.</exception>
@@ -450,8 +507,9 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     private async Task ReplaceAsync(CancellationToken cancellationToken)
     {
         RecordUnreportedCrash();
+        using var memory = admission?.KeepMemory(this);
         var wasUsable = UnusableReason is null;
-        ReplacedBecause = UnusableReason ?? _replacementReason;
+        ReplacedBecause = Topology.Parts.Use.ReplacedBecause = UnusableReason ?? _replacementReason;
         var stop = await StopAsync().ConfigureAwait(false);
         if (wasUsable)
         {
@@ -486,6 +544,8 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         {
             services.GetRequiredService<TopologyAccessor>().Set(null);
             KeptRows.Clear();
+            Recovery?.Forget();
+            admission?.NoteStopped(this);
         }
     }
 

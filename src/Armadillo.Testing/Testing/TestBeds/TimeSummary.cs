@@ -23,6 +23,8 @@ internal sealed class TimeSummary
     private TimeSpan _resetTime;
     private TimeSpan _testTime;
 
+    public EqualStarts EqualStarts { get; } = new();
+
     /// <summary>Counts a test that was followed by a reset.</summary>
     /// <param name="time">How long it had the servers, including the reset.</param>
     public void CountTest(TimeSpan time)
@@ -105,7 +107,12 @@ internal sealed class TimeSummary
                 lines.Add(Format(fixture, "the baseline was captured late", time, loss));
             }
 
-            var longWaits = _waits.Values.Where(wait => wait.Time >= _noticeableTime && wait.Time > runTime / 4);
+            foreach (var (fixture, loss, count, time) in EqualStarts.List().Where(starts => IsMuch(starts.Time)))
+            {
+                lines.Add(Format(fixture, $"{count} equal topologies were started", time, loss));
+            }
+
+            var longWaits = _waits.Values.Where(wait => IsMuch(wait.Time));
             foreach (var (fixture, loss, time) in longWaits.OrderByDescending(wait => wait.Time).DistinctBy(wait => wait.Fixture))
             {
                 var what = FormattableString.Invariant($"tests waited for their turn during {100 * time / runTime:0}% of the run");
@@ -114,6 +121,8 @@ internal sealed class TimeSummary
         }
 
         return lines;
+
+        bool IsMuch(TimeSpan time) => time >= _noticeableTime && time > runTime / 4;
     }
 
     /// <summary>Returns a line if resets took over a quarter of the run, unless their largest cost has been named already.</summary>

@@ -3,10 +3,10 @@ using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.TestLifetime;
 
-/// <summary>What the constructor of a test class asks for and gets.</summary>
+/// <summary>What a test class and its services ask for and get.</summary>
 internal interface ITestArguments
 {
-    /// <summary>Returns whether the constructor has a parameter of this type.</summary>
+    /// <summary>Returns whether one of their constructors has a parameter of this type.</summary>
     bool AsksFor(Type type);
 
     /// <summary>Adds an isolated resource that was created for the test.</summary>

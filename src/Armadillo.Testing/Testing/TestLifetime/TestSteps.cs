@@ -41,6 +41,7 @@ internal static class TestSteps
         lease.ChangedRows.CompareResources,
         new ServersWithoutKit(lease),
         new ServerState(lease),
+        new SharedServerState(lease),
         new FailurePointResults(lease),
         new RequestPointResults(lease),
         new HeldPointsOn(lease),
@@ -86,6 +87,23 @@ internal static class TestSteps
         foreach (var step in ListBegunFromBottom([lease]).OfType<RestoringStep>())
         {
             await step.RestoreAsync(end).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs the cleanup that a crash has prevented at the end of the test.</summary>
+    public static async Task ResumeCleanupAsync(TopologyLease lease, TestEnd end)
+    {
+        // The failure points of a set-up stay off until the next test.
+        foreach (var step in ListBegunFromBottom([lease]).Where(step => step is not HeldPointsOff))
+        {
+            if (step is RestoringStep restoring)
+            {
+                await restoring.RestoreAsync(end).ConfigureAwait(false);
+            }
+            else if (step is TestResources resources)
+            {
+                await resources.EndAsync(end).ConfigureAwait(false);
+            }
         }
     }
 

@@ -13,6 +13,7 @@ internal sealed class TopologyLease
     private CleanupClock? _cleanupClock;
     private CrashReport? _crashDuringCleanup;
     private bool _hasCleanupFailed;
+    private int _releasedResourceCount;
 
     public TopologyLease(TestBed testBed, ITestRun run, bool isShared, ITestSetUps? setUps)
     {
@@ -31,13 +32,16 @@ internal sealed class TopologyLease
     /// <summary>The topology of this test; the fixture may get another one later.</summary>
     public Topology Topology { get; }
 
-    public ITestRun Run { get; }
+    public ITestRun Run { get; private set; }
 
     /// <summary>Whether other tests may use the topology at the same time.</summary>
     public bool IsShared { get; }
 
     /// <summary>Whether the test asks only for isolated resources, and so is shared with others even on servers that are reset.</summary>
     public bool IsIsolated { get; init; }
+
+    /// <summary>Whether the class asks only for isolated resources, but one of its services can disturb the servers.</summary>
+    public bool IsExclusiveForServices { get; init; }
 
     /// <inheritdoc cref="TestBed.SharesData"/>
     public bool SharesData => TestBed.SharesData;
@@ -112,6 +116,45 @@ internal sealed class TopologyLease
         }
 
         end.Problems.ThrowIfAny();
+    }
+
+    /// <summary>Runs the cleanup that a crash has prevented, after the crash has been accepted.</summary>
+    /// <param name="run">Takes the place of the test, which has ended.</param>
+    /// <exception cref="InstanceCrashedException">A server has crashed again.</exception>
+    /// <exception cref="TestCleanupException">The cleanup failed.</exception>
+    public async Task ResumeCleanupAsync(ITestRun run)
+    {
+        Run = run;
+        _crashDuringCleanup = null;
+        RestartCleanupClock();
+        var end = new TestEnd(TestOutcome.Failed, failure: null);
+
+        // The kits tell by this name what the test has created.
+        Topology.Events.CurrentTest = run.Test.DisplayName;
+        try
+        {
+            await TestSteps.ResumeCleanupAsync(this, end).ConfigureAwait(false);
+        }
+        finally
+        {
+            Topology.Events.CurrentTest = null;
+        }
+
+        if (Crash is { } crash)
+        {
+            throw new InstanceCrashedException(crash);
+        }
+
+        end.Problems.ThrowIfAny();
+    }
+
+    /// <summary>Removes the isolated resources of the test, each only once.</summary>
+    public Task ReleaseResourcesAsync(TestOutcome outcome)
+    {
+        var remaining = Resources[_releasedResourceCount..];
+        _releasedResourceCount += remaining.Count;
+        return Task.WhenAll(
+            remaining.Select(async entry => await entry.Factory.ReleaseAsync(entry.Resource, outcome).ConfigureAwait(false)));
     }
 
     /// <summary>Makes the cleanup keep what a set-up has saved since the lease began.</summary>

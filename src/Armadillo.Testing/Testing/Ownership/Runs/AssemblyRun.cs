@@ -50,6 +50,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         var collection = new ServiceCollection().AddArmadillo();
         // These belong to a topology, and the assembly has none of its own.
         collection.RemoveAll<ITopologyAccessor>().RemoveAll<IFaults>().RemoveAll<ICrashReports>();
+        var ofLibrary = collection.ToList();
         configure?.Invoke(collection);
         if (servicesType is not null)
         {
@@ -58,11 +59,12 @@ public sealed class AssemblyRun : IAsyncDisposable
                 .ConfigureServices(collection);
         }
 
-        _services = collection.BuildServiceProvider();
+        Container = new ServiceContainer(collection, ofLibrary);
+        _services = Container.Services;
         var time = _services.GetRequiredService<TimeProvider>();
         _options = TryConfigure(() => _services.GetRequiredService<IOptions<TestOptions>>().Value) ?? new TestOptions();
-        Pool = new Pool(new PoolScheduler(GetIdleLimit(_options), static () => AvailableMemory.Read()), time, WarnOnce);
-        Admission = new StartAdmission(time, static () => AvailableMemory.Read(), Pool.TryFreeMemoryAsync);
+        Pool = new Pool(new PoolScheduler(GetIdleLimit(_options), () => GetFreeMemory()), time, WarnOnce);
+        Admission = new StartAdmission(time, () => GetFreeMemory(), Pool.TryFreeMemoryAsync);
 
         // CI services recognize a command only at the beginning of a line, and the runner may be in the middle of one.
         CiReport = new CiReport(
@@ -116,7 +118,12 @@ public sealed class AssemblyRun : IAsyncDisposable
     /// <summary>Shows a warning that belongs to no test. Runners hide the progress by default, so it goes to the console.</summary>
     internal Action<string> Warn { get; init; } = ConsoleLine.WriteAlways;
 
+    /// <summary>Returns the free memory in bytes.</summary>
+    internal Func<long> GetFreeMemory { get; set; } = static () => AvailableMemory.Read();
+
     internal IServiceProvider Services => _services;
+
+    internal ServiceContainer Container { get; }
 
     internal ILoggerFactory LoggerFactory => _services.GetRequiredService<ILoggerFactory>();
 
@@ -324,7 +331,7 @@ public sealed class AssemblyRun : IAsyncDisposable
 
         return new RequestingClass
         {
-            CanShare = testBed => testBed.SharesData || TestClasses.MayShare(testClass, testBed),
+            CanShare = testBed => testBed.SharesData || TestAccess.MayShare(testClass, testBed),
             TestBeds = [.. fixtures.Select(fixture => fixture.TestBed).OfType<TestBed>()],
             IsBeforeTest = isBeforeTest,
             BlocksWorker = blocksWorker,

@@ -75,7 +75,15 @@ internal sealed class SetUp
 
     public void NoteFailurePoint(Topology topology) => _withFailurePoints[topology] = true;
 
-    public void NoteUse(TestBed testBed) => _used.TryAdd(testBed, testBed.Topology);
+    public void NoteUse(TestBed testBed)
+    {
+        if (_used.TryAdd(testBed, testBed.Topology))
+        {
+            SetUpData.Of(testBed).AddUser(this);
+        }
+    }
+
+    public bool HasUsed(Topology topology) => _used.Values.Contains(topology);
 
     /// <summary>Keeps the leftover check away from what appears on a topology until the running set-up or teardown ends.</summary>
     public void Visit(Topology topology)
@@ -100,5 +108,9 @@ internal sealed class SetUp
     public bool HasStarted(TestBed testBed) => _started.ContainsKey(testBed);
 
     /// <summary>Returns whether the code has asked for servers that a fresh topology has replaced since.</summary>
-    public bool HasUsedEarlierTopology(TestBed testBed) => _used.TryGetValue(testBed, out var used) && used != testBed.Topology;
+    public bool HasUsedEarlierTopology(TestBed testBed) => FindEarlierTopology(testBed) is not null;
+
+    /// <summary>Returns those servers; null when they still run.</summary>
+    public Topology? FindEarlierTopology(TestBed testBed) =>
+        _used.TryGetValue(testBed, out var used) && used != testBed.Topology ? used : null;
 }

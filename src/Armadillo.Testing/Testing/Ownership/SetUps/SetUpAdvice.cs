@@ -33,8 +33,12 @@ internal static class SetUpAdvice
     public static string ResetByCallback(SetUp setUp, Instance server) =>
         $"a callback resets {server.Name}, and does not keep what the set-up of {setUp.Name} wrote. {ForEachTest}";
 
-    public static string Replaced(SetUp setUp) =>
-        $"a fresh topology has replaced the one to which the set-up of {setUp.Name} had access, and lacks what that wrote. {ForEachTest}";
+    public static string Replaced(SetUp setUp, Topology replaced)
+    {
+        var cause = replaced.Parts.Use.ReplacedBecause is { } reason ? $" The cause: {reason}." : "";
+        return $"a fresh topology has replaced the one to which the set-up of {setUp.Name} had access, and lacks what that wrote."
+            + $"{replaced.HideSecrets(cause)} {ForEachTest}";
+    }
 
     public static string NotSaved(SetUp setUp, Exception cause) =>
         $"what the set-up of {setUp.Name} wrote could not be saved: {cause.Message}";

@@ -17,6 +17,7 @@ internal sealed class SetUpData(BaselineStore store)
     private readonly ConcurrentQueue<string> _notes = [];
     private readonly ConcurrentDictionary<string, bool> _warnings = [];
     private ImmutableList<SetUpLease> _leases = [];
+    private ImmutableList<SetUp> _users = [];
     private bool? _isReset;
     private bool? _hasKit;
 
@@ -49,6 +50,18 @@ internal sealed class SetUpData(BaselineStore store)
 
     /// <summary>Returns whether a kit resets a server, and so can tell whether it has changed.</summary>
     public bool HasKit(TestBed testBed) => _hasKit ??= store.HasKit(testBed.Spec.ToTopologySpec());
+
+    /// <summary>Returns whether tests are still to come that rely on what a set-up has done on a topology.</summary>
+    public bool IsNeededOn(Topology topology) => _users.Exists(setUp => setUp.Phase != SetUpPhase.Ended && setUp.HasUsed(topology))
+        || _leases.Exists(lease => lease.Baseline?.Topology == topology && IsNeeded(lease));
+
+    /// <summary>Returns whether the servers have a baseline, and no crash has kept a set-up from saving its own.</summary>
+    public bool HasAllBaselines(Topology topology) => store.HasCaptured(topology)
+        && !_leases.Exists(lease => lease is { WasInterrupted: true, Owner.Phase: not SetUpPhase.Ended } && lease.Owner.HasUsed(topology));
+
+    /// <summary>Notes that a set-up has asked for the servers, and forgets those that have ended.</summary>
+    public void AddUser(SetUp setUp) =>
+        ImmutableInterlocked.Update(ref _users, all => all.RemoveAll(other => other.Phase == SetUpPhase.Ended).Add(setUp));
 
     public void Add(SetUpLease lease) => ImmutableInterlocked.Update(ref _leases, all => all.Add(lease));
 
@@ -159,6 +172,10 @@ internal sealed class SetUpData(BaselineStore store)
         }
     }
 
+    /// <summary>Returns the servers to the baseline that they were at. If that fails, the test bed needs a replacement.</summary>
+    public Task RestoreActiveAsync(TestBed testBed, CancellationToken cancellationToken) =>
+        TryRestoreAsync(testBed, store.GetActive(testBed.Topology), cancellationToken, occasion: "a crash");
+
     /// <summary>Undoes and forgets what a fixture and its set-ups have written. If that fails, the test bed needs a replacement.</summary>
     public async Task RewindAsync(TestBed testBed, CancellationToken cancellationToken)
     {
@@ -225,7 +242,8 @@ internal sealed class SetUpData(BaselineStore store)
     }
 
     /// <returns>False when the topology must be replaced.</returns>
-    private async Task<bool> TryRestoreAsync(TestBed testBed, TopologyBaseline baseline, CancellationToken cancellationToken)
+    private async Task<bool> TryRestoreAsync(
+        TestBed testBed, TopologyBaseline baseline, CancellationToken cancellationToken, string? occasion = null)
     {
         var topology = testBed.Topology;
         var begin = Stopwatch.GetTimestamp();
@@ -234,11 +252,12 @@ internal sealed class SetUpData(BaselineStore store)
             .CancelOnCrashAsync(token => baseline.Reset.RunAfterClassAsync(testBed.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
         CountTime(testBed, report, Stopwatch.GetElapsedTime(begin));
-        report.Disconnections.ForEach(action => testBed.Disconnections.Add($"the reset between two classes {action}"));
-        AddNotes(report.Lines.ConvertAll(line => $"cleaned up after the set-up of another class: {line}"));
+        var reset = occasion is null ? "the reset between two classes" : $"the reset after {occasion}";
+        report.Disconnections.ForEach(action => testBed.Disconnections.Add($"{reset} {action}"));
+        AddNotes(report.Lines.ConvertAll(line => $"cleaned up after {occasion ?? "the set-up of another class"}: {line}"));
         if (report.FreshTopologyReason is { } reason)
         {
-            testBed.RequestReplacement(reason);
+            testBed.RequestReplacement($"in {reset}: {reason}");
             return false;
         }
 

@@ -109,7 +109,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
 
         if (SetUpLeases.FirstOrDefault(own => own.HasProvenWrites && own.Baseline!.Topology != lease.Topology) is { } replaced)
         {
-            return SetUpAdvice.Replaced(replaced.Owner);
+            return SetUpAdvice.Replaced(replaced.Owner, replaced.Baseline!.Topology);
         }
 
         return null;
@@ -155,7 +155,10 @@ internal sealed class SetUpDataCheck(TopologyLease lease, TestLeases test) : Tes
     private IEnumerable<string> ListDoubts() =>
     [
         .. SetUpLeases.Select(own => own.Doubt).OfType<string>(),
-        .. SetUps.Where(setUp => setUp.HasUsedEarlierTopology(lease.TestBed)).Select(SetUpAdvice.Replaced),
+        .. from setUp in SetUps
+           let replaced = setUp.FindEarlierTopology(lease.TestBed)
+           where replaced is not null
+           select SetUpAdvice.Replaced(setUp, replaced),
         .. _startingPoint.Missing.Select(SetUpAdvice.NotInherited),
     ];
 

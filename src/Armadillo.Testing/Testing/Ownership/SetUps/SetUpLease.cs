@@ -58,6 +58,9 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
     /// <summary>Why its data could not be saved; null when it could.</summary>
     public Exception? Failure { get; set; }
 
+    /// <summary>Whether the servers have crashed, or have become unusable otherwise, before its data was saved.</summary>
+    public bool WasInterrupted { get; set; }
+
     /// <summary>The state after the set-up; null when it has written nothing but the startup of shared applications.</summary>
     public TopologyBaseline? Baseline => OwnSaves.Any() ? _saves[^1].After : null;
 

@@ -181,6 +181,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         {
             // A crash is reported as such.
             lease.Failure ??= e is InstanceCrashedException ? null : e;
+            lease.WasInterrupted |= e is InstanceCrashedException;
         }
     }
 
@@ -376,6 +377,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         var testBed = lease.TestBed;
         if (!CanBeUsed(testBed))
         {
+            lease.WasInterrupted = true;
             lease.Abandon();
             return false;
         }

@@ -1,10 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Kits;
-using Armadillo.Testing.TestBeds;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Ownership;
 
@@ -55,77 +51,6 @@ internal static class TestClasses
         return testClass.GetCustomAttributes<RequirementAttribute>(inherit: true).Concat(ofAssembly);
     }
 
-    /// <summary>
-    /// Returns whether the tests of a class can use a topology beside others: they ask for an isolated resource, and for nothing with which
-    /// they can disturb the servers.
-    /// </summary>
-    public static bool CanShare(Type testClass, TestBed testBed, IEnumerable<ITopologyFixture> fixtures)
-    {
-        var types = GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
-        if (!AdmitsParallelTests(testBed) || !testBed.ResourceFactories.Any(factory => types.Contains(factory.Type)))
-        {
-            return false;
-        }
-
-        if (types.Append(testClass).Any(type => type.IsDefined(typeof(ExclusiveAccessAttribute), inherit: true)))
-        {
-            return false;
-        }
-
-        if (fixtures.Any(fixture => fixture.HasApplication && fixture.TestBed == testBed))
-        {
-            // Its application writes to the servers' own databases.
-            return false;
-        }
-
-        if (testBed.Topology.Plan.Spec.Parts.Any(part => part.Source is ITopologySpec { IsFixtureExclusive: true })
-            && fixtures.Any(fixture => fixture.TestBed == testBed && types.Exists(type => type.IsInstanceOfType(fixture))))
-        {
-            return false;
-        }
-
-        return !AsksForServer(types, testBed, fixtures);
-    }
-
-    /// <summary>
-    /// Returns whether the tests of a class can use a topology beside others because they share their data, and ask for nothing with which
-    /// they can disturb the servers.
-    /// </summary>
-    public static bool CanShareData(Type testClass, TestBed testBed, IEnumerable<ITopologyFixture> fixtures)
-    {
-        if (!testBed.SharesData || !AdmitsParallelTests(testBed))
-        {
-            return false;
-        }
-
-        var types = GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
-        return !types.Contains(typeof(Topology)) && !types.Contains(typeof(FailurePointSet))
-            && !types.Append(testClass).Any(IsExclusiveOnSharedData) && !AsksForServer(types, testBed, fixtures);
-    }
-
-    /// <summary>Predicts <see cref="CanShare"/> before the fixtures of a class run. A wrong answer only costs time.</summary>
-    public static bool MayShare(Type testClass, TestBed testBed)
-    {
-        var types = GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
-        var isFixtureExclusive = testBed.Topology.Plan.Spec.Parts.Any(part => part.Source is ITopologySpec { IsFixtureExclusive: true });
-        return CanShare(testClass, testBed, fixtures: []) && !types.Contains(typeof(Topology))
-            && !types.Exists(type => IsFixture(type) && (isFixtureExclusive || HasApplication(type)))
-            && !testBed.Services.GetServices<IKitServers>().Any(servers => types.Contains(servers.ServerType));
-    }
-
-    /// <summary>The failure points of a set-up are turned off and on between the tests.</summary>
-    private static bool AdmitsParallelTests(TestBed testBed) =>
-        testBed.Options.Sharing != TopologySharing.Test && testBed.Topology.Parts.HeldFailurePoints.IsEmpty;
-
-    private static bool AsksForServer(List<Type> types, TestBed testBed, IEnumerable<ITopologyFixture> fixtures) =>
-        types.Exists(type => !IsFixture(type)
-            && fixtures.Any(fixture => fixture.TestBed == testBed && fixture.FindConstructorArgument(type) is not null));
-
-    /// <summary>The library's own fixtures have the attribute only for the sake of the reset.</summary>
-    private static bool IsExclusiveOnSharedData(Type type) => GetSelfAndBaseTypes(type)
-        .Where(level => level.Assembly != typeof(TestClasses).Assembly || !level.IsAssignableTo(typeof(ITopologyFixture)))
-        .Any(level => level.IsDefined(typeof(ExclusiveAccessAttribute), inherit: false));
-
     private static IReadOnlyCollection<Type> ReadFixtures(Type testClass) =>
     [
         .. testClass.GetInterfaces().Concat(GetCollectionDefinitions(testClass).SelectMany(d => d.GetInterfaces()))
@@ -163,7 +88,7 @@ internal static class TestClasses
         .Where(attribute => attribute.AttributeType.Name == "CollectionDefinitionAttribute")
         .Any(attribute => name.Equals(attribute.ConstructorArguments.FirstOrDefault().Value));
 
-    private static IEnumerable<Type> GetSelfAndBaseTypes(Type testClass)
+    public static IEnumerable<Type> GetSelfAndBaseTypes(Type testClass)
     {
         for (var type = testClass; type is not null; type = type.BaseType)
         {

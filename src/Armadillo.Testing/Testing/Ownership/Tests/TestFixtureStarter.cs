@@ -63,6 +63,12 @@ internal sealed class TestFixtureStarter(AssemblyRun run)
             testClass, fixtures, isBeforeTest: !run.SetUps.AreCreatedOnDemand, blocksWorker: setUp is { QueuesTests: true });
         fixtures.FindAll(fixture => !fixture.IsRunning).ForEach(fixture => fixture.Owners.Class ??= requesting);
         await Task.WhenAll(fixtures.Select(fixture => fixture.StartAsync())).ConfigureAwait(false);
+        while (new TestServices(run, testClass, fixtures, held: []).ListMissingFixtures() is [var missing, ..])
+        {
+            var owned = run.FindOwnedFixtures(setUp, testClass.Assembly).Find(missing.IsInstanceOfType);
+            fixtures.Add(owned ?? await StartUndeclaredAsync(missing, testClass, setUp).ConfigureAwait(false));
+        }
+
         return fixtures;
 
         async Task AddDeclaredAsync(IEnumerable<Type> fixtureTypes)

@@ -212,6 +212,7 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, ISharedApplicat
             Arguments = arguments,
             SharedApplications = applications,
             IsIsolated = request.IsIsolated,
+            IsExclusiveForServices = request.IsExclusiveForServices,
         };
         testBed.Reports.AddTest(run);
         lock (_lock)
@@ -250,6 +251,11 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, ISharedApplicat
                 _leases.Remove(lease);
             }
 
+            if (lease.Crash is not null && lease.BegunStepCount > 0)
+            {
+                (lease.TestBed.Recovery as CrashRecovery)?.Add(lease);
+            }
+
             lease.TestBed.Reports.RemoveTest(run);
             queue.Forget(this, lease.TestBed.Access);
             var isKeptByClass = _hasEnded && !lease.IsShared && SetUp?.Servers.TryKeep(lease.TestBed) is true;
@@ -268,4 +274,7 @@ internal sealed record LeaseRequest(TestBed TestBed, bool IsShared)
 {
     /// <inheritdoc cref="TopologyLease.IsIsolated"/>
     public bool IsIsolated { get; init; }
+
+    /// <inheritdoc cref="TopologyLease.IsExclusiveForServices"/>
+    public bool IsExclusiveForServices { get; init; }
 }

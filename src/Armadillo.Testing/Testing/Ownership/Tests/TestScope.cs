@@ -35,7 +35,6 @@ public sealed class TestScope
         _assemblyRun = assemblyRun;
         _run = run;
         _fixtures = fixtures;
-        _services = new TestServices(assemblyRun, run, fixtures.TestClass, fixtures.Declared) { Held = fixtures.Held };
         Leases = new TestLeases(assemblyRun.LeaseQueue, run, fixtures.SharedApplications)
         {
             SetUp = fixtures.SetUp?.SetUp ?? assemblyRun.SetUps.FindWithoutScope(fixtures.TestClass),
@@ -49,6 +48,11 @@ public sealed class TestScope
             IsCallerInRun = static () => AssemblyRun.Current is not null,
         };
         _owner = ResourceOwner.ForTest(run.Test.DisplayName);
+        _services = new TestServices(assemblyRun, fixtures.TestClass, fixtures.Declared, fixtures.Held)
+        {
+            Own = new(run, _failurePoints.Set, CreateResource),
+            FrameworkArguments = fixtures.Arguments,
+        };
     }
 
     /// <summary>Whether the test has got the servers of a fixture so far.</summary>
@@ -70,6 +74,8 @@ public sealed class TestScope
     internal static bool HasStartedCaller => _current.Value is not null;
 
     internal TestLeases Leases { get; }
+
+    internal TestServices Services => _services;
 
     internal TestOnceCalls OnceCalls { get; }
 
@@ -141,6 +147,7 @@ public sealed class TestScope
     {
         ArgumentNullException.ThrowIfNull(supplied);
         var testClass = _fixtures.TestClass;
+        _services.FrameworkArguments = supplied;
         return
         [
             .. TestClasses.GetConstructorParameters(testClass).Select((parameter, index) => supplied.ElementAtOrDefault(index) switch
@@ -155,7 +162,7 @@ public sealed class TestScope
     /// <summary>Returns what a test class asks for in its constructor.</summary>
     /// <param name="type">Type of the parameter.</param>
     /// <exception cref="TestServiceException">No fixture has such a service, or several have one; the message contains the remedy.</exception>
-    public object Resolve(Type type) => type == typeof(FailurePointSet) ? _failurePoints.Set : _services.Resolve(type);
+    public object Resolve(Type type) => _services.Resolve(type);
 
     /// <summary>
     /// Waits for the body of the test. When an instance crashes and the test does not accept that within a second, the test is
@@ -261,7 +268,7 @@ public sealed class TestScope
             await scope.CheckAsync(requirements).ConfigureAwait(false);
             scope._services.ThrowIfResourceIsAmbiguous(requests.Select(request => request.TestBed));
             await TestSteps.BeginAsync(scope.Leases.All).ConfigureAwait(false);
-            scope._owner.Resources = [.. scope.Leases.All.SelectMany(lease => lease.Resources).Select(entry => entry.Resource)];
+            scope.PublishResources();
             assemblyRun.SuiteSweep?.BeginTest(scope, run.Test);
             return scope;
         }
@@ -299,7 +306,7 @@ public sealed class TestScope
         _current.Value = null;
         try
         {
-            var isShared = TestClasses.CanShareData(_fixtures.TestClass, testBed, fixtures: []);
+            var isShared = TestAccess.CanShareData(_services.Needs, testBed, fixtures: []);
             acquired = Leases.AcquireByFirstUseAsync(new LeaseRequest(testBed, isShared), isPrivate);
         }
         finally
@@ -321,9 +328,13 @@ public sealed class TestScope
                 continue;
             }
 
-            var isIsolated = _assemblyRun.SuiteSweep is null && TestClasses.CanShare(_fixtures.TestClass, testBed, _fixtures.Declared);
-            var isShared = isIsolated || TestClasses.CanShareData(_fixtures.TestClass, testBed, _fixtures.Declared);
-            requests.Add(new LeaseRequest(testBed, isShared) { IsIsolated = isIsolated });
+            var needs = _services.Needs;
+            var mayIsolate = _assemblyRun.SuiteSweep is null;
+            var isIsolated = mayIsolate && TestAccess.CanShare(needs, testBed, _fixtures.Declared);
+            var isShared = isIsolated || TestAccess.CanShareData(needs, testBed, _fixtures.Declared);
+            var isExclusiveForServices = mayIsolate && !isShared && needs.Services.Any()
+                && TestAccess.CanShare(needs.WithoutServices(), testBed, _fixtures.Declared);
+            requests.Add(new LeaseRequest(testBed, isShared) { IsIsolated = isIsolated, IsExclusiveForServices = isExclusiveForServices });
             foreach (var fixture in group)
             {
                 fixture.OnLeased(isShared);
@@ -332,6 +343,28 @@ public sealed class TestScope
 
         return requests;
     }
+
+    /// <summary>Blocks until an isolated resource exists that a factory has asked for.</summary>
+    private object CreateResource(Type type)
+    {
+        ObjectDisposedException.ThrowIf(Leases.HasEnded, type);
+        var (lease, factory) = Leases.All.SelectMany(lease => lease.TestBed.ResourceFactories.Select(factory => (lease, factory)))
+            .First(offer => offer.factory.Type == type);
+
+        // Like the resources that exist before the test, it must not be taken for something that the test has created.
+        Task<object> creation;
+        using (ExecutionContext.IsFlowSuppressed() ? (AsyncFlowControl?)null : ExecutionContext.SuppressFlow())
+        {
+            creation = Task.Run(() => TestResources.CreateAsync(lease, factory));
+        }
+
+        var resource = creation.GetAwaiter().GetResult();
+        PublishResources();
+        return resource;
+    }
+
+    private void PublishResources() =>
+        _owner.Resources = [.. Leases.All.SelectMany(lease => lease.Resources).Select(entry => entry.Resource)];
 
     private async Task CheckAsync(IReadOnlyList<RequirementAttribute> requirements)
     {

@@ -28,7 +28,7 @@ internal abstract class PoolMember : IPoolMember
 
     public int? PoolSize => TestBed.Options.PoolSize;
 
-    public long RequiredMemory => TestBed.Topology.Instances.Count * TestBed.Options.ReservedMemoryPerInstance;
+    public long RequiredMemory => TestBed.RequiredMemory;
 
     /// <summary>Exclusive members cannot take turns, so each of them gets a topology even on servers that others have started.</summary>
     public string? CopyObstacle => IsExclusive ? CopyConflicts.Find(TestBed.Topology.Plan.Spec) : TestBed.FindCopyObstacle();

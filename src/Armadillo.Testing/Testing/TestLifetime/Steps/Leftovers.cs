@@ -127,7 +127,9 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         var advice = leftovers.Select(leftover => leftover.Check.Advice).OfType<string>().Distinct();
         var problem = new TestLeftoversException(lease.Topology.Name, [.. leftovers.Select(item => item.ToString())], notRemoved, advice);
         lease.Topology.Events.Append(new Note(problem.Message));
-        if (lease.TestBed.Options.Leftovers == LeftoverMode.Fail)
+
+        // Earlier releases let a class share its servers whatever its services needed, and so never checked it.
+        if (lease.TestBed.Options.Leftovers == LeftoverMode.Fail && !lease.IsExclusiveForServices)
         {
             end.Problems.Add(problem);
         }

@@ -68,7 +68,6 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
             }
         }
 
-        RequestReplacementIfChanged();
         foreach (var instance in _runningInstances.Where(instance => instance.State == InstanceState.Suspended))
         {
             await instance.ResumeAsync(cancellationToken).ConfigureAwait(false);
@@ -80,6 +79,8 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
             actions.AddRange(await cleanup.UndoAsync(cancellationToken).ConfigureAwait(false));
         }
 
+        // Not earlier, because a kit undoes a restart with other options.
+        RequestReplacementIfChanged();
         var stoppedInstances = _runningInstances
             .Except(lease.Baseline!.GetApplications())
             .Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted && Topology.Instances.Contains(instance))
@@ -139,7 +140,7 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
         {
-            lease.TestBed.RequestReplacement($"it has not recovered from {lease.Run.Test.DisplayName}");
+            lease.TestBed.RequestReplacement("it has not recovered from that test");
             lease.Run.WriteOutput($"[{Topology.Name}] has not recovered from this test; the next one gets a fresh topology: {e.Message}");
         }
     }

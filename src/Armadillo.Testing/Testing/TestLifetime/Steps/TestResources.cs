@@ -1,8 +1,21 @@
+using Armadillo.Testing.Callbacks;
+
 namespace Armadillo.Testing.TestLifetime.Steps;
 
-/// <summary>Creates the isolated resources that the test class asks for, for example a database, and removes them afterwards.</summary>
+/// <summary>Creates the isolated resources that the test asks for, for example a database, and removes them afterwards.</summary>
 internal sealed class TestResources(TopologyLease lease) : TestStep
 {
+    /// <summary>Creates a resource, which the end of this step removes.</summary>
+    public static async Task<object> CreateAsync(TopologyLease lease, ITestResourceFactory factory)
+    {
+        LibraryWork.Enter();
+        lease.Topology.Parts.Use.IsCallerOnSharedData.Value = lease.SharesData && !lease.IsIsolated;
+        var resource = await lease.Topology
+            .CancelOnCrashAsync(token => factory.CreateAsync(lease.Run, token), lease.Run.CancellationToken).ConfigureAwait(false);
+        lease.Resources.Add((factory, resource));
+        return resource;
+    }
+
     public override async Task BeginAsync()
     {
         if (lease.Arguments is not { } arguments)
@@ -10,13 +23,9 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
             return;
         }
 
-        lease.Topology.Parts.Use.IsCallerOnSharedData.Value = lease.SharesData && !lease.IsIsolated;
         foreach (var factory in lease.TestBed.ResourceFactories.Where(factory => arguments.AsksFor(factory.Type)))
         {
-            var resource = await lease.Topology
-                .CancelOnCrashAsync(token => factory.CreateAsync(lease.Run, token), lease.Run.CancellationToken).ConfigureAwait(false);
-            lease.Resources.Add((factory, resource));
-            arguments.AddResource(factory.Type, resource);
+            arguments.AddResource(factory.Type, await CreateAsync(lease, factory).ConfigureAwait(false));
         }
     }
 
@@ -38,7 +47,6 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
     private async Task ReleaseAsync(ITestArguments arguments, TestEnd end)
     {
         await arguments.DisposeServicesAsync(lease.TestBed, end.Problems).ConfigureAwait(false);
-        await Task.WhenAll(lease.Resources.Select(async entry =>
-            await entry.Factory.ReleaseAsync(entry.Resource, end.Outcome).ConfigureAwait(false))).ConfigureAwait(false);
+        await lease.ReleaseResourcesAsync(end.Outcome).ConfigureAwait(false);
     }
 }

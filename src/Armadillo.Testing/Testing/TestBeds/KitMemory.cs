@@ -1,0 +1,15 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.TestBeds;
+
+/// <summary>Says that the instances of a role need a multiple of <see cref="TestOptions.ReservedMemoryPerInstance"/>.</summary>
+internal sealed record KitMemory(string Role, double Factor)
+{
+    /// <summary>Returns how many times a topology needs that memory. Servers that others run need none.</summary>
+    public static double CountShares(IServiceProvider services, TopologySpec spec)
+    {
+        var factors = services.GetServices<KitMemory>().ToList();
+        return spec.Instances.Where(instance => instance.External is null)
+            .Sum(instance => factors.Find(entry => entry.Role == instance.Role)?.Factor ?? 1);
+    }
+}

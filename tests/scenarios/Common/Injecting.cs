@@ -16,6 +16,7 @@ public sealed partial class Injecting(
     ILogger<Injecting> logger,
     Greeting greeting,
     ScopedService scopedService,
+    Clerk clerk,
     ITestRun run)
 {
     [Test]
@@ -32,6 +33,7 @@ public sealed partial class Injecting(
         Check.True(ScenarioServices.MinimumThreads > Environment.ProcessorCount, "the run began without threads for its start");
         Check.True(!scopedService.IsDisposed);
         Check.Equal(nameof(A_gets_all_of_them), run.Test.MethodName);
+        Check.True(clerk.Run == run && clerk.Agency.Topology == fixture.Topology);
         FirstTest.Fixture = fixture;
         FirstTest.ScopedService = scopedService;
     }

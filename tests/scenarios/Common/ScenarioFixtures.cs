@@ -33,7 +33,7 @@ public sealed class ScenarioAgency : AgencyFixture
     protected override void ConfigureServices(IServiceCollection services)
     {
         ScenarioRoot.Use(services, nameof(ScenarioAgency));
-        services.AddScoped<ScopedService>();
+        services.AddScoped<ScopedService>().AddScoped<Clerk>();
     }
 }
 
@@ -43,6 +43,36 @@ public sealed class ScopedService : IDisposable
     public bool IsDisposed { get; private set; }
 
     public void Dispose() => IsDisposed = true;
+}
+
+/// <summary>A service that asks for a server, for its test, and for the output of its test framework.</summary>
+public sealed class Clerk
+{
+#if NUNIT
+    public Clerk(ArangoAgency agency, ITestRun run) => (Agency, Run) = (agency, run);
+#elif TUNIT
+    public Clerk(ArangoAgency agency, ITestRun run, TestContext context)
+    {
+        (Agency, Run) = (agency, run);
+        context.Output.WriteLine("the clerk has begun");
+    }
+#else
+#if TOPOLOGY_TESTS
+    public Clerk(ArangoAgency agency, ITestRun run, TestContext output)
+#elif XUNIT_V3
+    public Clerk(ArangoAgency agency, ITestRun run, ITestOutputHelper output)
+#else
+    public Clerk(ArangoAgency agency, ITestRun run, global::Xunit.Abstractions.ITestOutputHelper output)
+#endif
+    {
+        (Agency, Run) = (agency, run);
+        output.WriteLine("the clerk has begun");
+    }
+#endif
+
+    public ArangoAgency Agency { get; }
+
+    public ITestRun Run { get; }
 }
 
 /// <summary>A service of the assembly.</summary>

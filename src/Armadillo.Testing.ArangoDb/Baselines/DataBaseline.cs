@@ -23,7 +23,8 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     private static readonly TimeSpan _transactionGracePeriod = TimeSpan.FromSeconds(1);
 
     private readonly DatabaseClient _system = new(server, DatabaseClient.SystemDatabase);
-    private readonly StoredUsers _users = new(new DatabaseClient(server, DatabaseClient.SystemDatabase));
+    private readonly OtherCoordinators _others = new(arango, server);
+    private readonly StoredUsers _users = new(new DatabaseClient(server, DatabaseClient.SystemDatabase), new(arango, server));
     private readonly Dictionary<string, StoredDatabase> _databases = [];
 
     /// <summary>The position at which the server last equalled the baseline; null when unknown.</summary>
@@ -163,29 +164,74 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
     private async Task RestoreDatabasesAsync(ResetPass pass, CancellationToken cancellationToken)
     {
-        var databases = await DatabaseClient.ListAsync(server, cancellationToken).ConfigureAwait(false);
-        if (_databases.Keys.Except(databases.Select(database => database.Name)).FirstOrDefault() is { } dropped)
+        // New databases first, because they may use the analyzers of _system.
+        var current = await DatabaseClient.ListAsync(server, cancellationToken).ConfigureAwait(false);
+        foreach (var database in current.Where(database => !_databases.ContainsKey(database.Name)))
         {
-            throw new IrreversibleChangeException($"the test dropped database {dropped}");
+            await RemoveNewDatabaseAsync(database, pass, cancellationToken).ConfigureAwait(false);
         }
 
-        // New databases first, because they may use the analyzers of _system.
-        foreach (var database in databases.OrderBy(database => _databases.ContainsKey(database.Name)))
+        var recreated = new List<string>();
+        foreach (var (name, stored) in _databases)
         {
-            if (_databases.TryGetValue(database.Name, out var stored))
+            var exists = current.Exists(database => database.Name == name);
+            if (await stored.PrepareAsync(_system, exists, pass, cancellationToken).ConfigureAwait(false))
             {
-                await stored.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+                recreated.Add(name);
             }
-            else if (pass.KeepsNewObjects || await HasExcludedDataAsync(database, cancellationToken).ConfigureAwait(false))
+        }
+
+        await RestoreContentsAsync(_databases.Values, pass, cancellationToken).ConfigureAwait(false);
+        foreach (var name in recreated)
+        {
+            await _others.WaitForAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Takes each step in all databases before the next, because any database may use the analyzers of _system.</summary>
+    private static async Task RestoreContentsAsync(
+        IReadOnlyCollection<StoredDatabase> databases, ResetPass pass, CancellationToken cancellationToken)
+    {
+        foreach (var owner in databases)
+        {
+            var stale = await owner.Analyzers.CompareAsync(cancellationToken).ConfigureAwait(false);
+            if (stale.IsEmpty)
             {
-                pass.KeptObjects.Enqueue(ResetPass.DescribeDatabase(database.Name));
-                await new StoredDatabase(database).RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+                continue;
             }
-            else
+
+            foreach (var database in owner.Name == DatabaseClient.SystemDatabase ? databases : [owner])
             {
-                pass.ChangedObjects.Enqueue(ResetPass.DescribeDatabase(database.Name));
-                await _system.DeleteAsync(DatabaseClient.GetPath("database", database.Name), cancellationToken).ConfigureAwait(false);
+                await database.RemoveUsersOfAsync(stale, pass, cancellationToken).ConfigureAwait(false);
             }
+
+            await owner.Analyzers.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+        }
+
+        foreach (var database in databases)
+        {
+            await database.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+        }
+
+        foreach (var database in databases)
+        {
+            await database.Analyzers.RemoveNewAsync(pass, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RemoveNewDatabaseAsync(DatabaseClient database, ResetPass pass, CancellationToken cancellationToken)
+    {
+        if (pass.KeepsNewObjects || await HasExcludedDataAsync(database, cancellationToken).ConfigureAwait(false))
+        {
+            pass.KeptObjects.Enqueue(ResetPass.DescribeDatabase(database.Name));
+            var emptied = new StoredDatabase(database);
+            await emptied.PrepareAsync(_system, exists: true, pass, cancellationToken).ConfigureAwait(false);
+            await RestoreContentsAsync([emptied], pass, cancellationToken).ConfigureAwait(false);
+        }
+        else
+        {
+            pass.ChangedObjects.Enqueue(ResetPass.DescribeDatabase(database.Name));
+            await _system.DeleteAsync(DatabaseClient.GetPath("database", database.Name), cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -15,7 +15,8 @@ internal sealed class DataDump(ArangoServer server, ResetExclusions exclusions)
     {
         foreach (var database in await DatabaseClient.ListAsync(server, cancellationToken).ConfigureAwait(false))
         {
-            Add("database", (await database.GetAsync("database/current", cancellationToken).ConfigureAwait(false))["result"]!);
+            var current = await database.GetAsync("database/current", cancellationToken).ConfigureAwait(false);
+            Add("database", DatabaseIdentity.GetProperties(current["result"]!));
             foreach (var collection in await database.ListCollectionsAsync(cancellationToken).ConfigureAwait(false))
             {
                 if (database.IsTracked(collection, exclusions))
@@ -79,7 +80,8 @@ internal sealed class DataDump(ArangoServer server, ResetExclusions exclusions)
         foreach (var view in (await database.GetAsync("view", cancellationToken).ConfigureAwait(false))["result"]!.AsArray())
         {
             var path = $"{DatabaseClient.GetPath("view", $"{view!["name"]}")}/properties";
-            Add($"{database.Name}, view", await database.GetAsync(path, cancellationToken).ConfigureAwait(false));
+            var properties = await database.GetAsync(path, cancellationToken).ConfigureAwait(false);
+            Add($"{database.Name}, view", StoredViews.GetDefinition(properties));
         }
     }
 

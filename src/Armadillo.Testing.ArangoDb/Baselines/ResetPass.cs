@@ -52,6 +52,24 @@ internal sealed class ResetPass(ResetExclusions exclusions, bool keepsNewObjects
         }
     }
 
+    /// <summary>Notes a changed object, and waits for the request that restores it. A refusal ends the fast path.</summary>
+    public async Task ChangeAsync(string description, Task request)
+    {
+        ChangedObjects.Enqueue(description);
+        try
+        {
+            await request.ConfigureAwait(false);
+        }
+        catch (ArangoRequestException e) when (e.Response is { } refusal)
+        {
+            throw new IrreversibleChangeException($"the server refused to reset {description}: {refusal}");
+        }
+    }
+
+    /// <summary>Returns a copy of an object with only some attributes.</summary>
+    public static JsonObject Pick(JsonNode node, params string[] names) =>
+        new(node.AsObject().Where(member => names.Contains(member.Key)).Select(m => KeyValuePair.Create(m.Key, m.Value?.DeepClone())));
+
     /// <summary>Returns a copy of an object without some attributes.</summary>
     public static JsonObject Omit(JsonNode node, params string[] names) =>
         new(node.AsObject().Where(member => !names.Contains(member.Key)).Select(m => KeyValuePair.Create(m.Key, m.Value?.DeepClone())));

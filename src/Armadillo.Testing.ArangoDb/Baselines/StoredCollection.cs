@@ -57,6 +57,19 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         return database.SendAsync(HttpMethod.Post, "collection", body, cancellationToken);
     }
 
+    /// <summary>Removes the inverted indexes that may have been built with another definition of an analyzer.</summary>
+    public async Task RemoveUsersOfAsync(StaleAnalyzers analyzers, ResetPass pass, CancellationToken cancellationToken)
+    {
+        foreach (var (id, index) in await ReadIndexesAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if ($"{index["type"]}" == "inverted" && analyzers.AreUsedBy(index) && !IsKept(index, pass))
+            {
+                var request = database.DeleteAsync(DatabaseClient.GetPath("index", name, id), cancellationToken);
+                await pass.ChangeAsync($"index {index["name"]} of {Description}", request).ConfigureAwait(false);
+            }
+        }
+    }
+
     public async Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken)
     {
         // A new schema or index may reject the documents of the baseline, and an index of the baseline those of the test.
@@ -66,7 +79,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         foreach (var (id, index) in indexes.Where(entry => !_indexes.Exists(stored => JsonNode.DeepEquals(stored, entry.Value))))
         {
             var description = $"index {index["name"]} of {Description}";
-            if (pass.KeepsNewObjects && !_indexes.Exists(stored => JsonNode.DeepEquals(stored["name"], index["name"])))
+            if (IsKept(index, pass))
             {
                 pass.KeptObjects.Enqueue(description);
                 continue;
@@ -84,6 +97,9 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         }
     }
 
+    private bool IsKept(JsonObject index, ResetPass pass) =>
+        pass.KeepsNewObjects && !_indexes.Exists(stored => JsonNode.DeepEquals(stored["name"], index["name"]));
+
     private async Task RestorePropertiesAsync(ResetPass pass, CancellationToken cancellationToken)
     {
         var current = await ReadPropertiesAsync(cancellationToken).ConfigureAwait(false);
@@ -95,19 +111,21 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
             return;
         }
 
-        // Only a new collection gives out the keys of an autoincrement generator again. The next pass checks the result.
-        // Seeded documents would get new revisions, although no test has touched them.
-        if (pass is { IsFirst: true, KeepsNewObjects: false } && _documents.IsEmpty && differing is ["keyOptions"])
+        // The second is an older name of writeConcern.
+        var unchangeable = differing.Except([.. _changeableProperties, "minReplicationFactor"]).ToList();
+        if (unchangeable is [var first, ..])
         {
-            await DropAsync(cancellationToken).ConfigureAwait(false);
+            // An autoincrement generator differs after any insert. Seeded documents would get new revisions although they are untouched.
+            var hasOnlyGeneratedKeys = unchangeable is ["keyOptions"] && !_documents.IsEmpty;
+            if (!pass.IsFirst || pass.KeepsNewObjects || hasOnlyGeneratedKeys)
+            {
+                throw new IrreversibleChangeException($"the test changed {first} of {Description}");
+            }
+
+            // Only a new collection has these properties again. The next pass checks the result.
+            await DropAsync(first, cancellationToken).ConfigureAwait(false);
             await CreateAsync(pass, cancellationToken).ConfigureAwait(false);
             return;
-        }
-
-        // The second is an older name of writeConcern.
-        if (differing.Except([.. _changeableProperties, "minReplicationFactor"]).FirstOrDefault() is { } fixedProperty)
-        {
-            throw new IrreversibleChangeException($"the test changed {fixedProperty} of {Description}");
         }
 
         pass.ChangedObjects.Enqueue(Description);
@@ -120,7 +138,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         await database.SendAsync(HttpMethod.Put, PropertiesPath, body, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task DropAsync(CancellationToken cancellationToken)
+    private async Task DropAsync(string changedProperty, CancellationToken cancellationToken)
     {
         try
         {
@@ -128,7 +146,8 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         }
         catch (ArangoRequestException e) when (e.Response is { } refusal)
         {
-            throw new IrreversibleChangeException($"the test changed keyOptions of {Description}, which cannot be dropped: {refusal}");
+            throw new IrreversibleChangeException(
+                $"the test changed {changedProperty} of {Description}, which cannot be dropped: {refusal}");
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
 using Armadillo.Testing.Kits;
 
@@ -7,14 +6,24 @@ namespace Armadillo.Testing.ArangoDb.Baselines;
 /// <summary>One database at the baseline. Without a capture, it stands for a new database that is to be emptied.</summary>
 internal sealed class StoredDatabase(DatabaseClient database)
 {
-    /// <summary>Servers cache Foxx services and user-defined functions, so their documents cannot simply be written back.</summary>
-    private static readonly string[] _codeCollections = ["_apps", "_aqlfunctions"];
+    private readonly StoredGraphs _graphs = new(database);
+    private readonly StoredViews _views = new(database);
 
-    private readonly StoredDefinitions _graphs = StoredDefinitions.ForGraphs(database);
-    private readonly StoredDefinitions _views = StoredDefinitions.ForViews(database);
-    private readonly StoredDefinitions _analyzers = StoredDefinitions.ForAnalyzers(database);
+    /// <summary>The IDs that the library has given this database. The slow path brings the first one back.</summary>
+    private readonly HashSet<string> _ids = [];
+
     private List<StoredCollection> _collections = [];
-    private JsonObject? _identity;
+    private DatabaseIdentity? _identity;
+
+    /// <summary>A collection of the baseline whose definition and documents are unknown.</summary>
+    private string? _excludedCollection;
+
+    /// <summary>The collections that the current pass has found.</summary>
+    private List<string> _currentNames = [];
+
+    public string Name => database.Name;
+
+    public StoredAnalyzers Analyzers { get; } = new(database);
 
     /// <summary>The names by which the collections could be excluded.</summary>
     public List<string> Names { get; } = [];
@@ -23,30 +32,58 @@ internal sealed class StoredDatabase(DatabaseClient database)
     {
         var names = await database.ListCollectionsAsync(cancellationToken).ConfigureAwait(false);
         Names.AddRange([database.Qualify(""), .. names, .. names.Select(database.Qualify)]);
-        _identity = await ReadIdentityAsync(names, cancellationToken).ConfigureAwait(false);
+        _identity = await DatabaseIdentity.ReadAsync(database, names, cancellationToken).ConfigureAwait(false);
+        _ids.Add(_identity.Id);
+        _excludedCollection = names.Find(name => database.IsExcluded(name, exclusions));
         _collections = [.. names.Where(name => database.IsTracked(name, exclusions)).Select(name => new StoredCollection(database, name))];
         await ResetPass.ForEachAsync(_collections, static (collection, token) => collection.CaptureAsync(token), cancellationToken)
             .ConfigureAwait(false);
-        StoredDefinitions[] kinds = [_graphs, _views, _analyzers];
+        StoredDefinitions[] kinds = [_graphs, _views, Analyzers];
         await Task.WhenAll(kinds.Select(kind => kind.CaptureAsync(cancellationToken))).ConfigureAwait(false);
     }
 
-    public async Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken)
+    /// <summary>Begins a pass. Creates the database again, without content, if the test has dropped or replaced it.</summary>
+    /// <returns>Whether it was created.</returns>
+    public async Task<bool> PrepareAsync(DatabaseClient system, bool exists, ResetPass pass, CancellationToken cancellationToken)
     {
-        var names = await database.ListCollectionsAsync(cancellationToken).ConfigureAwait(false);
-        if (_identity is not null)
+        if (exists)
         {
-            var identity = await ReadIdentityAsync(names, cancellationToken).ConfigureAwait(false);
-            if (!JsonNode.DeepEquals(identity, _identity))
+            _currentNames = await database.ListCollectionsAsync(cancellationToken).ConfigureAwait(false);
+            if (_identity is null)
             {
-                throw new IrreversibleChangeException(
-                    $"the test replaced database {database.Name}, or changed its Foxx services or user-defined functions");
+                return false;
+            }
+
+            var current = await DatabaseIdentity.ReadAsync(database, _currentNames, cancellationToken).ConfigureAwait(false);
+            if (_ids.Contains(current.Id))
+            {
+                _identity.ThrowIfDifferent(current);
+                return false;
             }
         }
 
-        // Graphs refer to collections, and views and indexes to analyzers.
-        await _graphs.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
-        await _views.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+        await RecreateAsync(system, exists, pass, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    /// <summary>Removes the views and indexes that use an analyzer which is about to be restored.</summary>
+    public async Task RemoveUsersOfAsync(StaleAnalyzers analyzers, ResetPass pass, CancellationToken cancellationToken)
+    {
+        await _views.RemoveUsersOfAsync(analyzers, pass, cancellationToken).ConfigureAwait(false);
+        foreach (var name in _currentNames.Where(name => database.IsTracked(name, pass.Exclusions)))
+        {
+            var collection = _collections.Find(stored => stored.Name == name) ?? new StoredCollection(database, name);
+            await collection.RemoveUsersOfAsync(analyzers, pass, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Restores the collections, graphs and views. The analyzers of the baseline must exist.</summary>
+    public async Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken)
+    {
+        // Graphs and views refer to collections, so they are removed first and created last.
+        var missingGraphs = await _graphs.RemoveDifferingAsync(pass, cancellationToken).ConfigureAwait(false);
+        await _views.RemoveDifferingAsync(pass, cancellationToken).ConfigureAwait(false);
+        var names = _currentNames;
         var added = names.Where(name => database.IsTracked(name, pass.Exclusions)).Except(_collections.Select(stored => stored.Name));
         if (pass.KeepsNewObjects)
         {
@@ -64,8 +101,11 @@ internal sealed class StoredDatabase(DatabaseClient database)
 
         await ResetPass.ForEachAsync(_collections, (collection, token) => collection.RestoreAsync(pass, token), cancellationToken)
             .ConfigureAwait(false);
-        await _views.RestoreLinksAsync(pass, cancellationToken).ConfigureAwait(false);
-        await _analyzers.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+        await _views.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+        foreach (var graph in missingGraphs)
+        {
+            await _graphs.CreateAsync(graph, pass, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns the collections whose documents may differ from the baseline.</summary>
@@ -84,16 +124,32 @@ internal sealed class StoredDatabase(DatabaseClient database)
         return names;
     }
 
-    /// <summary>Returns what only the slow path can restore.</summary>
-    private async Task<JsonObject> ReadIdentityAsync(List<string> collections, CancellationToken cancellationToken)
+    private async Task RecreateAsync(DatabaseClient system, bool exists, ResetPass pass, CancellationToken cancellationToken)
     {
-        var identity = (await database.GetAsync("database/current", cancellationToken).ConfigureAwait(false))["result"]!.AsObject();
-        foreach (var name in _codeCollections.Intersect(collections))
+        var description = ResetPass.DescribeDatabase(Name);
+        if (pass.KeepsNewObjects)
         {
-            identity[name] = await database.GetChecksumAsync(name, cancellationToken).ConfigureAwait(false);
+            throw new IrreversibleChangeException($"the test dropped {description}, in which an application may have created objects");
         }
 
-        return identity;
+        var current = exists ? _currentNames : [];
+        if ((_excludedCollection ?? current.Find(name => database.IsExcluded(name, pass.Exclusions))) is { } excluded)
+        {
+            throw new IrreversibleChangeException($"the test dropped {description}, whose collection {excluded} is excluded");
+        }
+
+        if (exists)
+        {
+            await pass.ChangeAsync(description, system.DeleteAsync(DatabaseClient.GetPath("database", Name), cancellationToken))
+                .ConfigureAwait(false);
+        }
+
+        await pass.ChangeAsync(description, system.SendAsync(HttpMethod.Post, "database", _identity!.ToRequest(), cancellationToken))
+            .ConfigureAwait(false);
+        _currentNames = await database.ListCollectionsAsync(cancellationToken).ConfigureAwait(false);
+        var created = await DatabaseIdentity.ReadAsync(database, _currentNames, cancellationToken).ConfigureAwait(false);
+        _identity.ThrowIfDifferent(created);
+        _ids.Add(created.Id);
     }
 
     private async Task EmptyAsync(string name, ResetPass pass, CancellationToken cancellationToken)

@@ -4,129 +4,46 @@ using Armadillo.Testing.ArangoDb.Data;
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
 /// <summary>
-/// The graphs, views or analyzers of one database at the baseline. New ones are removed. Of the others, only the links of views may change.
+/// The graphs, views or analyzers of one database at the baseline. A changed one is removed and created again, and the next pass checks
+/// the result.
 /// </summary>
-internal sealed class StoredDefinitions
+/// <param name="database">Their database.</param>
+/// <param name="kind">What messages call one of them.</param>
+/// <param name="route">Their path below <c>/_api</c>.</param>
+internal abstract class StoredDefinitions(DatabaseClient database, string kind, string route)
 {
-    /// <summary>What a view loses when a collection or an index is dropped.</summary>
-    private static readonly string[] _links = ["links", "indexes"];
+    protected DatabaseClient Database => database;
 
-    private readonly DatabaseClient _database;
-    private readonly string _kind;
-    private readonly string _route;
-    private Dictionary<string, JsonObject> _definitions = [];
-
-    private StoredDefinitions(DatabaseClient database, string kind, string route) => (_database, _kind, _route) = (database, kind, route);
-
-    public static StoredDefinitions ForGraphs(DatabaseClient database) => new(database, "graph", "gharial");
-
-    public static StoredDefinitions ForViews(DatabaseClient database) => new(database, "view", "view");
-
-    public static StoredDefinitions ForAnalyzers(DatabaseClient database) => new(database, "analyzer", "analyzer");
+    /// <summary>The definitions of the baseline by name.</summary>
+    protected Dictionary<string, JsonObject> Definitions { get; private set; } = [];
 
     public async Task CaptureAsync(CancellationToken cancellationToken) =>
-        _definitions = await ReadAsync(cancellationToken).ConfigureAwait(false);
+        Definitions = await ReadAsync(cancellationToken).ConfigureAwait(false);
 
-    public async Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken)
+    /// <summary>Returns the current definitions by name, without what the server generates.</summary>
+    protected abstract Task<Dictionary<string, JsonObject>> ReadAsync(CancellationToken cancellationToken);
+
+    protected string Describe(string name) => $"{kind} {database.Qualify(name)}";
+
+    /// <summary>Removes those that are not in the baseline, unless an application may remember them.</summary>
+    protected async Task RemoveNewAsync(IEnumerable<string> current, ResetPass pass, CancellationToken cancellationToken)
     {
-        var current = await ReadAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var (name, definition) in _definitions)
-        {
-            if (!current.TryGetValue(name, out var found)
-                || !JsonNode.DeepEquals(ResetPass.Omit(definition, _links), ResetPass.Omit(found, _links)))
-            {
-                throw new IrreversibleChangeException($"the test changed or removed {Describe(name)}");
-            }
-
-            if (!JsonNode.DeepEquals(definition, found))
-            {
-                pass.ChangedObjects.Enqueue(Describe(name));
-            }
-        }
-
-        foreach (var name in current.Keys.Where(_ => _kind == "view"))
-        {
-            pass.Views.Enqueue((_database.Name, name));
-        }
-
-        foreach (var name in current.Keys.Except(_definitions.Keys))
+        foreach (var name in current.Except(Definitions.Keys))
         {
             if (pass.KeepsNewObjects)
             {
                 pass.KeptObjects.Enqueue(Describe(name));
-                continue;
             }
-
-            pass.ChangedObjects.Enqueue(Describe(name));
-            await _database.DeleteAsync(DatabaseClient.GetPath(_route, name), cancellationToken).ConfigureAwait(false);
+            else
+            {
+                await RemoveAsync(name, pass, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 
-    /// <summary>Links the views as at the baseline. Call it after the collections, whose restoration can remove a link too.</summary>
-    public async Task RestoreLinksAsync(ResetPass pass, CancellationToken cancellationToken)
-    {
-        if (pass.ChangedObjects.IsEmpty)
-        {
-            return;
-        }
+    protected Task RemoveAsync(string name, ResetPass pass, CancellationToken cancellationToken) =>
+        pass.ChangeAsync(Describe(name), database.DeleteAsync(DatabaseClient.GetPath(route, name), cancellationToken));
 
-        foreach (var (name, definition) in _definitions)
-        {
-            var path = $"{DatabaseClient.GetPath(_route, name)}/properties";
-            if (await HasAsync(path, definition).ConfigureAwait(false))
-            {
-                continue;
-            }
-
-            try
-            {
-                await _database.SendAsync(HttpMethod.Put, path, definition, cancellationToken).ConfigureAwait(false);
-            }
-            catch (ArangoRequestException e) when (e.Response is not null)
-            {
-                throw new IrreversibleChangeException($"the links of {Describe(name)} could not be restored: {e.Response}");
-            }
-
-            if (!await HasAsync(path, definition).ConfigureAwait(false))
-            {
-                throw new IrreversibleChangeException($"the links of {Describe(name)} could not be restored");
-            }
-        }
-
-        async Task<bool> HasAsync(string path, JsonObject definition) =>
-            JsonNode.DeepEquals(definition, await _database.GetAsync(path, cancellationToken).ConfigureAwait(false));
-    }
-
-    private string Describe(string name) => $"{_kind} {_database.Qualify(name)}";
-
-    private async Task<Dictionary<string, JsonObject>> ReadAsync(CancellationToken cancellationToken)
-    {
-        var response = await _database.GetAsync(_route, cancellationToken).ConfigureAwait(false);
-        var definitions = new Dictionary<string, JsonObject>();
-        foreach (var item in (response["graphs"] ?? response["result"])!.AsArray().OfType<JsonObject>())
-        {
-            var name = $"{item["name"] ?? item["_key"]}";
-            var definition = (JsonNode)item;
-            if (_kind == "analyzer")
-            {
-                // The list includes the built-in analyzers and those of _system.
-                var prefix = $"{_database.Name}::";
-                if (!name.StartsWith(prefix, StringComparison.Ordinal))
-                {
-                    continue;
-                }
-
-                name = name[prefix.Length..];
-            }
-            else if (_kind == "view")
-            {
-                definition = await _database.GetAsync($"{DatabaseClient.GetPath(_route, name)}/properties", cancellationToken)
-                    .ConfigureAwait(false);
-            }
-
-            definitions[name] = ResetPass.Omit(definition, "_rev");
-        }
-
-        return definitions;
-    }
+    protected Task CreateAsync(string name, JsonObject body, ResetPass pass, CancellationToken cancellationToken) =>
+        pass.ChangeAsync(Describe(name), database.SendAsync(HttpMethod.Post, route, body, cancellationToken));
 }

@@ -4,11 +4,17 @@ using Armadillo.Testing.ArangoDb.Data;
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
 /// <summary>
-/// The users at the baseline. They are read from the collection <c>_users</c>, where a new password shows too, and changed through
-/// <c>/_api/user</c>, which also updates the caches of the servers.
+/// The users at the baseline. They are read from the collection <c>_users</c>, where a new password shows too. They are changed through
+/// <c>/_api/user</c> where that is possible, and otherwise written back as arangorestore does. Both update the caches of the servers.
 /// </summary>
-internal sealed class StoredUsers(DatabaseClient system)
+internal sealed class StoredUsers(DatabaseClient system, OtherCoordinators others)
 {
+    /// <summary>
+    /// Inserts or replaces a user by name, with the hash of the password: <c>processRestoreUsersBatch</c> in RestReplicationHandler.cpp.
+    /// The route is undocumented, and ignores errors of single documents, so the next pass checks the result.
+    /// </summary>
+    private const string RestorePath = "replication/restore-data?collection=_users";
+
     private Dictionary<string, User> _users = [];
 
     public async Task CaptureAsync(CancellationToken cancellationToken) =>
@@ -23,28 +29,9 @@ internal sealed class StoredUsers(DatabaseClient system)
             await system.DeleteAsync(DatabaseClient.GetPath("user", name), cancellationToken).ConfigureAwait(false);
         }
 
-        foreach (var (name, stored) in _users)
+        foreach (var name in _users.Keys)
         {
-            // No route accepts the hash of a password.
-            if (!current.TryGetValue(name, out var user) || !JsonNode.DeepEquals(user.Credentials, stored.Credentials))
-            {
-                throw new IrreversibleChangeException($"the test removed user {name} or changed its credentials");
-            }
-
-            if (!JsonNode.DeepEquals(user.Settings, stored.Settings))
-            {
-                pass.ChangedObjects.Enqueue($"user {name}");
-                var path = DatabaseClient.GetPath("user", name);
-                var patched = await system.SendAsync(HttpMethod.Patch, path, stored.Settings, cancellationToken).ConfigureAwait(false);
-
-                // PATCH merges, and PUT would clear the password.
-                if (!JsonNode.DeepEquals(patched["extra"] ?? new JsonObject(), stored.Settings["extra"]))
-                {
-                    throw new IrreversibleChangeException($"the test added an attribute to the extra data of user {name}");
-                }
-            }
-
-            await RestoreGrantsAsync(name, user.Grants, pass, cancellationToken).ConfigureAwait(false);
+            await RestoreUserAsync(name, current.GetValueOrDefault(name), pass, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -81,11 +68,12 @@ internal sealed class StoredUsers(DatabaseClient system)
             }
         }
 
-        return new User(settings, credentials, grants);
+        return new User(ResetPass.Omit(document, "_id", "_rev"), settings, credentials, grants);
 
         void AddGrant(Scope scope, JsonNode? entry)
         {
-            if (entry?["permissions"] is JsonObject { Count: > 0 } permissions)
+            // A database with only grants for collections has {"undefined": true}, which is not the level "none".
+            if (entry?["permissions"] is JsonObject { Count: > 0 } permissions && (bool?)permissions["undefined"] != true)
             {
                 grants[scope] = ((bool?)permissions["read"], (bool?)permissions["write"]) switch
                 {
@@ -97,14 +85,66 @@ internal sealed class StoredUsers(DatabaseClient system)
         }
     }
 
-    private async Task RestoreGrantsAsync(
-        string name, Dictionary<Scope, string> current, ResetPass pass, CancellationToken cancellationToken)
+    private async Task RestoreUserAsync(string name, User? user, ResetPass pass, CancellationToken cancellationToken)
     {
-        var stored = _users[name].Grants;
-        foreach (var scope in current.Keys.Union(stored.Keys))
+        var stored = _users[name];
+        if (user is null && pass.KeepsNewObjects && !pass.KeptObjects.IsEmpty)
         {
-            var level = stored.GetValueOrDefault(scope);
-            if (level == current.GetValueOrDefault(scope) || IsKept(scope, pass))
+            throw new IrreversibleChangeException($"the test removed user {name}, who may have had access to what an application created");
+        }
+
+        var grants = user?.Grants ?? [];
+        var wanted = stored.Grants.Where(grant => user is null || !IsKept(grant.Key, pass))
+            .Concat(grants.Where(grant => IsKept(grant.Key, pass)))
+            .ToDictionary();
+        if (user is null || !await TryRestoreSettingsAsync(name, user, pass, cancellationToken).ConfigureAwait(false))
+        {
+            // A coordinator that gets the request reloads its users at once.
+            foreach (var server in others.Connect(system.Name).Prepend(system))
+            {
+                await pass.ChangeAsync($"user {name}", server.SendAsync(HttpMethod.Put, RestorePath, stored.Document, cancellationToken))
+                    .ConfigureAwait(false);
+            }
+
+            grants = stored.Grants;
+        }
+
+        await ChangeGrantsAsync(name, grants, wanted, pass, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <returns>Whether the documented route was enough.</returns>
+    private async Task<bool> TryRestoreSettingsAsync(string name, User user, ResetPass pass, CancellationToken cancellationToken)
+    {
+        var stored = _users[name];
+        if (!JsonNode.DeepEquals(user.Credentials, stored.Credentials))
+        {
+            return false;
+        }
+
+        if (JsonNode.DeepEquals(user.Settings, stored.Settings))
+        {
+            return true;
+        }
+
+        pass.ChangedObjects.Enqueue($"user {name}");
+        var path = DatabaseClient.GetPath("user", name);
+        var patched = await system.SendAsync(HttpMethod.Patch, path, stored.Settings, cancellationToken).ConfigureAwait(false);
+
+        // PATCH merges, and PUT would clear the password.
+        return JsonNode.DeepEquals(patched["extra"] ?? new JsonObject(), stored.Settings["extra"]);
+    }
+
+    private async Task ChangeGrantsAsync(
+        string name,
+        Dictionary<Scope, string> current,
+        Dictionary<Scope, string> wanted,
+        ResetPass pass,
+        CancellationToken cancellationToken)
+    {
+        foreach (var scope in current.Keys.Union(wanted.Keys))
+        {
+            var level = wanted.GetValueOrDefault(scope);
+            if (level == current.GetValueOrDefault(scope))
             {
                 continue;
             }
@@ -130,10 +170,11 @@ internal sealed class StoredUsers(DatabaseClient system)
     private async Task<Dictionary<string, User>> ReadAsync(CancellationToken cancellationToken) =>
         (await system.ReadDocumentsAsync("_users", cancellationToken).ConfigureAwait(false)).ToDictionary(user => $"{user["user"]}", Parse);
 
+    /// <param name="Document">The document in <c>_users</c>.</param>
     /// <param name="Settings">What a request can set again.</param>
     /// <param name="Credentials">The password, the access tokens, and any attribute that this class does not know.</param>
     /// <param name="Grants">The access levels that were granted explicitly.</param>
-    private sealed record User(JsonObject Settings, JsonObject Credentials, Dictionary<Scope, string> Grants);
+    private sealed record User(JsonObject Document, JsonObject Settings, JsonObject Credentials, Dictionary<Scope, string> Grants);
 
     private sealed record Scope(string Database, string? Collection);
 }

@@ -31,6 +31,10 @@ internal sealed class DatabaseClient(ArangoServer server, string name)
     public bool IsTracked(string collection, ResetExclusions exclusions) =>
         !_serverCollections.Contains(collection) && !exclusions.Contains(collection, Qualify(collection));
 
+    /// <summary>Returns whether a collection holds the data of clients, and is excluded.</summary>
+    public bool IsExcluded(string collection, ResetExclusions exclusions) =>
+        !_serverCollections.Contains(collection) && exclusions.Contains(collection, Qualify(collection));
+
     public string Qualify(string item) => $"{name}.{item}";
 
     public Task<JsonNode> GetAsync(string path, CancellationToken cancellationToken) =>

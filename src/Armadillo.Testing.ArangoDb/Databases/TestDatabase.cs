@@ -42,7 +42,10 @@ public sealed class TestDatabase : IRecordableResource
     /// <summary>Name of the database.</summary>
     public string Name => _login.Database;
 
-    /// <summary>The user, who has full access to this database. The user of a fresh database cannot read the documents of others.</summary>
+    /// <summary>
+    /// The user, who has full access to this database. The user of a fresh database cannot change other databases, and can read them only
+    /// with <see cref="ArangoSpec.AllowListingDatabases"/>.
+    /// </summary>
     public string User => _login.User;
 
     /// <summary>Password of the user.</summary>

@@ -77,7 +77,10 @@ internal static class TestDatabaseFactory
         }
     }
 
-    /// <summary>Drivers ask <c>_system</c> whether a database exists. What others keep on a deployment is not ours to show.</summary>
+    /// <summary>
+    /// Drivers ask <c>_system</c> whether a database exists. The level on <c>_system</c> applies to every database without a grant of its
+    /// own, and what others keep on a deployment is not ours to show.
+    /// </summary>
     private static async Task AllowListingDatabasesAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
     {
         if (!topology.Spec.AllowListingDatabases || topology.IsDeployment || !login.IsRequired)
@@ -85,14 +88,11 @@ internal static class TestDatabaseFactory
             return;
         }
 
-        var system = $"/_api/user/{login.User}/database/{DatabaseLogin.SystemDatabase}";
-        await GrantAsync($"{system}/*", "none").ConfigureAwait(false);
-        await GrantAsync(system, "ro").ConfigureAwait(false);
+        var path = $"/_api/user/{login.User}/database/{DatabaseLogin.SystemDatabase}";
+        await DataRequests.ChangeAsync(topology, HttpMethod.Put, path, new JsonObject { ["grant"] = "ro" }, cancellationToken)
+            .ConfigureAwait(false);
         await WaitForCoordinatorsAsync(topology, login with { Database = DatabaseLogin.SystemDatabase }, cancellationToken)
             .ConfigureAwait(false);
-
-        Task GrantAsync(string path, string level) =>
-            DataRequests.ChangeAsync(topology, HttpMethod.Put, path, new JsonObject { ["grant"] = level }, cancellationToken);
     }
 
     private static async Task MigrateAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)

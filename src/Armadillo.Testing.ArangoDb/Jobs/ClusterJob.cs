@@ -43,6 +43,9 @@ public sealed class ClusterJobException : Exception
     internal ClusterJobException(ClusterJob job, IEnumerable<ClusterJob> subjobs)
         : base($"The job {string.Join("; ", subjobs.Prepend(job))}.") => Job = job;
 
-    /// <summary>The job that has failed.</summary>
+    internal ClusterJobException(ClusterJob job, string message)
+        : base(message) => Job = job;
+
+    /// <summary>The job that has failed. One that the library has refused to queue has an empty ID.</summary>
     public ClusterJob Job { get; }
 }

@@ -10,6 +10,8 @@ namespace Armadillo.Testing.ArangoDb;
 /// </summary>
 public sealed class ReplicatedLog
 {
+    private const string JobType = "reconfigureReplicatedLog";
+
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(1);
     private readonly AgencyClient _agency;
     private readonly ClusterJobs _jobs;
@@ -61,8 +63,12 @@ public sealed class ReplicatedLog
     }
 
     /// <summary>Makes a participant the leader.</summary>
-    public Task<ReplicatedLogState> SetLeaderAsync(ArangoServer leader, CancellationToken cancellationToken = default) =>
-        ReconfigureAsync([CreateOperation("set-leader", leader)], cancellationToken);
+    /// <exception cref="ClusterJobException">The server is not a participant.</exception>
+    public Task<ReplicatedLogState> SetLeaderAsync(ArangoServer leader, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(leader);
+        return SetParticipantAsLeaderAsync(leader, cancellationToken);
+    }
 
     /// <summary>Adds a participant.</summary>
     public Task<ReplicatedLogState> AddParticipantAsync(ArangoServer server, CancellationToken cancellationToken = default) =>
@@ -124,10 +130,30 @@ public sealed class ReplicatedLog
         return new JsonObject { ["operation"] = name, ["participant"] = server.Id };
     }
 
-    /// <summary>Uses a job, because it reports why a change is not possible.</summary>
+    /// <summary>The job accepts any server and then waits forever for it to lead: ReconfigureReplicatedLog.cpp.</summary>
+    private async Task<ReplicatedLogState> SetParticipantAsLeaderAsync(ArangoServer leader, CancellationToken cancellationToken)
+    {
+        var participants = await _agency.ReadAsync(TargetPath / "participants", cancellationToken).ConfigureAwait(false);
+        if (participants is JsonObject members && !members.ContainsKey(leader.Id ?? ""))
+        {
+            var reason = $"server {leader.Id} is no participant of the replicated log";
+            throw new ClusterJobException(
+                new ClusterJob("", JobType, ClusterJobState.Failed, reason, []),
+                $"{leader.Name} cannot lead {this}: {reason}. Call {nameof(AddParticipantAsync)} first.");
+        }
+
+        return await ReconfigureAsync([CreateOperation("set-leader", leader)], cancellationToken).ConfigureAwait(false);
+    }
+
     private async Task<ReplicatedLogState> ReconfigureAsync(JsonArray operations, CancellationToken cancellationToken)
     {
-        var job = new JsonObject { ["type"] = "reconfigureReplicatedLog", ["database"] = Database, ["logId"] = long.Parse(Id, CultureInfo.InvariantCulture), ["operations"] = operations };
+        var job = new JsonObject
+        {
+            ["type"] = JobType,
+            ["database"] = Database,
+            ["logId"] = long.Parse(Id, CultureInfo.InvariantCulture),
+            ["operations"] = operations,
+        };
         await _jobs.RunAsync(job, cancellationToken).ConfigureAwait(false);
         return await WaitUntilReadyAsync(null, cancellationToken).ConfigureAwait(false);
     }

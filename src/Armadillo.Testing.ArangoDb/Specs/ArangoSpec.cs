@@ -137,8 +137,8 @@ public abstract record ArangoSpec : ITopologySpec
 
     /// <summary>
     /// Whether the user of a fresh <see cref="TestDatabase"/> can enter <c>_system</c> to list the databases, as an application does that
-    /// checks for its own. The collections there stay closed. It does not apply to an existing deployment. Default: false; true at
-    /// level 2.
+    /// checks for its own. ArangoDB then lets that user read all databases. It does not apply to an existing deployment. Default: false;
+    /// true at level 2.
     /// </summary>
     public bool AllowListingDatabases { get; init => (field, _isListingAssigned) = (value, true); }
 

@@ -48,14 +48,53 @@ public sealed class ResetTests
             Assert.Same(first, fixture.Topology);
             Assert.All(await fixture.Cluster.GetShardsAsync(), shard => Assert.True(shard.IsInSync, shard.ToString()));
             await AssertSeededOrdersAsync(fixture.Coordinators[0]);
-            await Shop.SendAsync(fixture.Cluster, """PATCH /_api/user/clerk {"passwd":"other"}""");
+            await Shop.SendAsync(fixture.Cluster, Shop.SlowRequest);
         });
 
         await tests.RunAsync(async () =>
         {
             Assert.NotSame(first, fixture.Topology);
-            Assert.NotEmpty(await fixture.Coordinators[0].LogInAsync("clerk", "secret"));
+            await AssertSeededOrdersAsync(fixture.Coordinators[0]);
         });
+    }
+
+    [Fact]
+    [Slow]
+    public async Task Every_coordinator_knows_a_restored_database_and_user()
+    {
+        await using var tests = new TestSeries<WithTwoCoordinators>(() => new());
+        var fixture = tests.Fixture;
+        Topology? first = null;
+
+        await tests.RunAsync(async () =>
+        {
+            first = fixture.Topology;
+            await Shop.SendAsync(fixture.Cluster, "DELETE /_api/database/shop");
+            await Shop.SendAsync(fixture.Cluster, "DELETE /_api/user/clerk");
+        });
+
+        await tests.RunAsync(async () =>
+        {
+            Assert.Same(first, fixture.Topology);
+            Assert.NotEmpty(await fixture.Coordinators[1].LogInAsync("clerk", "secret"));
+            await fixture.Coordinators[1].GetAsync("/_db/shop/_api/collection");
+        });
+    }
+
+    [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
+    public async Task A_server_that_refuses_to_restore_a_user_takes_the_slow_path()
+    {
+        await using var tests = new TestSeries<Shop.Small>(() => new());
+
+        var output = await tests.RunAsync(async () =>
+        {
+            await Shop.SendAsync(tests.Fixture.Running, """PATCH /_api/user/clerk {"passwd":"other"}""");
+            await Shop.SendAsync(tests.Fixture.Running, """PUT /_admin/server/mode {"mode":"readonly"}""");
+        });
+
+        Assert.Contains("slow reset of single-1: the server refused to reset user clerk: status 403", output, StringComparison.Ordinal);
+        Assert.NotEmpty(await tests.Fixture.Server.LogInAsync("clerk", ""));
     }
 
     [Fact]
@@ -131,6 +170,10 @@ public sealed class ResetTests
         await AssertSeededOrdersAsync(fixture.Server);
         await Shop.SendAsync(fixture.Running, "GET /_db/shop/_api/document/locks/held");
         await Shop.SendAsync(fixture.Running, "GET /_db/jobs/_api/document/queue/due");
+
+        output = await tests.RunAsync(() => Shop.SendAsync(fixture.Running, "DELETE /_api/database/shop"));
+
+        Assert.Contains("the test dropped database shop, whose collection locks is excluded", output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -154,6 +197,7 @@ public sealed class ResetTests
         {
             await Shop.SendAsync(tests.Fixture.Running, """POST /_api/database {"name":"late"}""");
             await Shop.SendAsync(tests.Fixture.Running, """PUT /_api/user/root/database/late {"grant":"rw"}""");
+            await Shop.SendAsync(tests.Fixture.Running, """PATCH /_api/user/root {"extra":{"restored":"as a whole"}}""");
             await Shop.SendAsync(tests.Fixture.Running, """POST /_db/late/_api/collection {"name":"events"}""");
             await Shop.SendAsync(tests.Fixture.Running, """POST /_db/late/_api/document/events {"at":1}""");
         });
@@ -162,6 +206,8 @@ public sealed class ResetTests
         Assert.Contains("emptied and kept for the application: database late, collection late.events", output, StringComparison.Ordinal);
         Assert.Equal(0, (int)(await Shop.SendAsync(tests.Fixture.Running, "GET /_db/late/_api/collection/events/count"))["count"]!);
         Assert.False((bool)(await Shop.SendAsync(tests.Fixture.Running, Index))["isNewlyCreated"]!);
+        var grant = await Shop.SendAsync(tests.Fixture.Running, "GET /_api/user/root/database/late?configured=true");
+        Assert.Equal("rw", $"{grant["result"]}");
     }
 
     [Fact]
@@ -273,6 +319,15 @@ public sealed class ResetTests
     private sealed class ClusterWithoutReset : Shop.OnCluster
     {
         protected override ClusterSpec Configure(ClusterSpec spec) => base.Configure(spec) with { ResetData = false };
+    }
+
+    private sealed class WithTwoCoordinators : ClusterFixture
+    {
+        protected override ClusterSpec Configure(ClusterSpec spec) =>
+            spec with { Arangod = Lab.TestedArangod, Agents = 1, DbServers = 1, Coordinators = 2 };
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            Shop.SendAsync(Cluster, """POST /_api/database {"name":"shop","users":[{"username":"clerk","passwd":"secret"}]}""");
     }
 
     private sealed class WithExclusions : Shop.OnSingleServer

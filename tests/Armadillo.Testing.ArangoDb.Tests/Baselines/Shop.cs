@@ -11,6 +11,9 @@ internal static class Shop
     /// <summary>A name that breaks every URL and query into which it is pasted.</summary>
     public const string OddUser = "o'dd ?#%2F&user";
 
+    /// <summary>A change that only the slow path undoes.</summary>
+    public const string SlowRequest = "POST /_api/document/tickets {}";
+
     public static IReadOnlyList<StateChange<ArangoTopology>> FastChanges { get; } =
     [
         Fast("insert documents", """POST /_db/shop/_api/document/products [{"_key":"milk","sku":3},{"sku":4}]"""),
@@ -64,19 +67,41 @@ internal static class Shop
         Fast("remove the link of a view", """PATCH /_db/shop/_api/view/catalog/properties {"links":{"orders":null}}"""),
         Fast("use a padded key", """POST /_db/shop/_api/document/events {"at":1}"""),
         Fast("drop a collection with generated UUIDs", "DELETE /_db/shop/_api/collection/tokens"),
+        Fast("change a password", """PATCH /_api/user/clerk {"passwd":"other"}"""),
+        Fast("remove a user", "DELETE /_api/user/clerk"),
+        Fast("add extra data to a user", """PATCH /_api/user/clerk {"extra":{"desk":1}}"""),
+        Fast("grant a database whose level is inherited", """PUT /_api/user/clerk/database/archive {"grant":"none"}"""),
+        Fast("drop a database with its grants", "DELETE /_api/user/clerk/database/shop", "DELETE /_api/database/shop"),
+        Fast("replace a database", "DELETE /_api/database/archive", """POST /_api/database {"name":"archive"}"""),
+        Fast("remove a graph", "DELETE /_db/shop/_api/gharial/taste"),
+        Fast("add a new collection to a graph", """POST /_db/shop/_api/gharial/taste/vertex {"collection":"guests"}"""),
+        Fast(
+            "replace a graph and its collections",
+            "DELETE /_db/archive/_api/gharial/history?dropCollections=true",
+            """POST /_db/archive/_api/gharial {"name":"history","edgeDefinitions":[{"collection":"years","from":["a"],"to":["a"]}]}"""),
+        Fast("change a view", """PATCH /_db/shop/_api/view/catalog/properties {"cleanupIntervalStep":7}"""),
+        Fast("drop views", "DELETE /_db/shop/_api/view/catalog", "DELETE /_db/shop/_api/view/alias"),
+        Fast("drop an analyzer", "DELETE /_db/shop/_api/analyzer/unused"),
+        Fast(
+            "replace an analyzer that a view and an index use",
+            "DELETE /_db/shop/_api/analyzer/words?force=true",
+            """POST /_db/shop/_api/analyzer {"name":"words","type":"identity"}"""),
+        Fast(
+            "replace an analyzer that another database uses",
+            "DELETE /_api/analyzer/common?force=true",
+            """POST /_api/analyzer {"name":"common","type":"segmentation","properties":{}}"""),
     ];
 
     public static IReadOnlyList<StateChange<ArangoTopology>> SlowChanges { get; } =
     [
-        Change("change a password", """PATCH /_api/user/clerk {"passwd":"other"}"""),
-        Change("remove a user", "DELETE /_api/user/clerk"),
-        Change("drop a database", "DELETE /_api/database/shop"),
-        Change("remove a graph", "DELETE /_db/shop/_api/gharial/taste"),
-        Change("change a view", """PATCH /_db/shop/_api/view/catalog/properties {"cleanupIntervalStep":7}"""),
-        Change("drop a view", "DELETE /_db/shop/_api/view/catalog"),
-        Change("drop an analyzer", "DELETE /_db/shop/_api/analyzer/unused"),
-        Change("add extra data to a user", """PATCH /_api/user/clerk {"extra":{"desk":1}}"""),
+        Change("use an autoincrement key after a seeded one", SlowRequest),
     ];
+
+    public static async Task SeedTicketsAsync(ArangoTopology arango)
+    {
+        await SendAsync(arango, """POST /_api/collection {"name":"tickets","keyOptions":{"type":"autoincrement"}}""");
+        await SendAsync(arango, SlowRequest);
+    }
 
     public static async Task SeedAsync(ArangoTopology arango)
     {
@@ -107,11 +132,18 @@ internal static class Shop
             "POST /_db/shop/_api/document/tokens {}",
             "POST /_db/shop/_api/document/events {}",
             """PUT /_db/shop/_api/collection/events/properties {"schema":{"rule":{"required":["at"]}}}""",
+            """POST /_api/analyzer {"name":"common","type":"identity"}""",
+            """POST /_api/database {"name":"archive","options":{"sharding":"single","replicationFactor":2,"writeConcern":1}}""",
+            """POST /_db/archive/_api/gharial {"name":"history","orphanCollections":["years"],"options":{"replicationFactor":2}}""",
+            """POST /_db/archive/_api/view {"name":"old","type":"arangosearch","links":{"years":{"analyzers":["_system::common"]}}}""",
+            """PUT /_api/user/clerk/database/archive/years {"grant":"ro"}""",
         ];
         foreach (var request in requests)
         {
             await SendAsync(arango, request);
         }
+
+        await SeedTicketsAsync(arango);
     }
 
     /// <summary>Sends a request of the form <c>METHOD PATH BODY</c>, which must succeed.</summary>
@@ -146,7 +178,7 @@ internal static class Shop
         protected override Task OnStartedAsync(CancellationToken cancellationToken) => SeedAsync(Running);
     }
 
-    /// <summary>Has only the orders and the clerk, and no dump after each reset, for tests with another subject.</summary>
+    /// <summary>Has only the orders, the tickets and the clerk, and no dump after each reset, for tests with another subject.</summary>
     internal class Small : SingleServerFixture
     {
         public ArangoTopology Running => GetServer<ArangoTopology>();
@@ -158,6 +190,7 @@ internal static class Shop
             await SendAsync(Running, """POST /_api/database {"name":"shop","users":[{"username":"clerk"}]}""");
             await SendAsync(Running, """POST /_db/shop/_api/collection {"name":"orders"}""");
             await SendAsync(Running, """POST /_db/shop/_api/document/orders [{"_key":"1"},{"_key":"2"}]""");
+            await SeedTicketsAsync(Running);
         }
     }
 

@@ -51,7 +51,7 @@ public sealed class HeldPointTests
                     "handle" => fixture.Point.ClearAsync(),
                     "all" => fixture.FailurePoints.ClearAsync(),
                     "restart" => fixture.Server.RestartAsync(),
-                    _ => Shop.SendAsync(fixture.Running, "DELETE /_api/user/clerk"),
+                    _ => Shop.SendAsync(fixture.Running, Shop.SlowRequest),
                 });
                 Assert.Equal(way != "slow reset", await CanInsertAsync(fixture));
             });

@@ -85,14 +85,15 @@ public sealed class PlainFixtureTests
     }
 
     [Fact]
-    public async Task The_user_of_a_fresh_database_finds_it_in_the_list_and_cannot_read_shared_documents()
+    public async Task The_user_of_a_fresh_database_finds_it_in_the_list_and_can_only_read_shared_documents()
     {
         await using var tests = new TestSeries<Seeded>(() => new());
 
         await tests.RunFailingAsync<TestDatabase>(async database =>
         {
             Assert.Contains(database.Name, await database.HttpClient.GetStringAsync("/_api/database"), StringComparison.Ordinal);
-            Assert.Equal(HttpStatusCode.Forbidden, (await database.HttpClient.GetAsync("/_api/document/orders/1")).StatusCode);
+            Assert.Equal(HttpStatusCode.OK, (await database.HttpClient.GetAsync("/_api/collection/orders/count")).StatusCode);
+            Assert.Equal(HttpStatusCode.Forbidden, (await database.HttpClient.DeleteAsync("/_api/document/orders/1")).StatusCode);
         });
     }
 

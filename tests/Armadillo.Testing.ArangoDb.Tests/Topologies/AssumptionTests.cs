@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Records;
+using Armadillo.Testing.ArangoDb.Tests.Baselines;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
@@ -72,6 +73,21 @@ public sealed class AssumptionTests(SharedCluster shared) : IClassFixture<Shared
         await Coordinator.SendAsync(HttpMethod.Delete, "/_api/collection/strict");
         Assert.False(plain.IsSuccess);
         Assert.True(restored.IsSuccess, restored.ToString());
+    }
+
+    [Fact]
+    public async Task A_user_is_restored_with_the_password_and_without_a_level_that_was_never_granted()
+    {
+        await Shop.SendAsync(Cluster, """POST /_api/user {"user":"restored","passwd":"secret"}""");
+        await Shop.SendAsync(Cluster, """PUT /_api/user/restored/database/_system/* {"grant":"ro"}""");
+        var document = Assert.Single(await Coordinator.QueryAsync("FOR u IN _users FILTER u.user == 'restored' RETURN UNSET(u, '_id')"))!;
+        await Shop.SendAsync(Cluster, "DELETE /_api/user/restored");
+
+        await Shop.SendAsync(Cluster, $"PUT /_api/replication/restore-data?collection=_users {document.ToJsonString()}");
+
+        Assert.NotEmpty(await Coordinator.LogInAsync("restored", "secret"));
+        await Shop.SendAsync(Cluster, "DELETE /_api/user/restored");
+        Assert.Equal("""{"undefined":true}""", document["databases"]!["_system"]!["permissions"]!.ToJsonString());
     }
 
     [Fact]

@@ -68,14 +68,14 @@ internal static class RouteList
             new DatabaseRoute(server), new CollectionRoute(server), new DocumentRoute(server), new EdgeRoute(server),
             new IndexRoute(server, new LocalIndexes(server)), new TransactionRoute(server), new ImportRoute(server), new GraphRoute(server),
             new ViewRoute(server), new AnalyzerRoute(server), new CursorRoute(server), new QueryRoute(server), new UserRoute(server),
-            new LastTickRoute(server),
+            new UserRestoreRoute(server), new LastTickRoute(server),
         ],
         ServerRole.Agent =>
             [new DatabaseRoute(server), new NoDataRoute(["/_api/document", .. _data])],
         ServerRole.Coordinator =>
         [
             new DatabaseRoute(server), new UserRoute(server), new IndexRoute(server, new PlannedIndexes(server)), new ImportRoute(server),
-            new ViewRoute(server), new AnalyzerRoute(server),
+            new ViewRoute(server), new AnalyzerRoute(server), new UserRestoreRoute(server),
             .. new IRoute[] { new CursorRoute(server), new QueryRoute(server), new TransactionRoute(server) }
                 .Select(r => new ForwardedRoute(server, r, hasIds: true)),
             .. new IRoute[] { new ShardedCollectionRoute(server), new DocumentRoute(server), new EdgeRoute(server), new GraphRoute(server) }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Authentication;
 using Armadillo.ArangodEmulator.Collections;
+using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
 
 namespace Armadillo.ArangodEmulator.Users;
@@ -43,12 +44,31 @@ internal sealed record User(string Name, string PasswordHash, bool Active, JsonO
         return changed;
     }
 
-    /// <summary>rw, ro or none.</summary>
-    public string Level(string database) => (string?)(Databases[database] ?? Databases[Others]) ?? None;
+    /// <summary>rw, ro or none, by "Permission Resolution" in the manual: the database's own grant, or else the highest default.</summary>
+    public string Level(string database)
+    {
+        if (database == Others)
+        {
+            return Highest(Databases[Others]);
+        }
 
-    /// <summary>A grant for the collection wins over that for the database.</summary>
-    public string Level(string database, string collection) =>
-        (string?)(Collections[$"{database}/{collection}"] ?? Collections[$"{database}/{Others}"]) ?? Level(database);
+        return (string?)Databases[database] ?? Highest(Databases[Others], Databases[Database.System]);
+    }
+
+    /// <summary>The collection's own grant, or else the highest default. Grants do not apply to system collections.</summary>
+    public string Level(string database, string collection) => collection switch
+    {
+        UserDocument.Collection when database == Database.System => None,
+        "_queues" => ReadOnly,
+        "_frontend" => ReadWrite,
+        ['_', ..] => Level(database),
+        _ => (string?)Collections[$"{database}/{collection}"] ?? Highest(
+            Collections[$"{database}/{Others}"],
+            Collections[$"{Others}/{Others}"],
+            Databases[database],
+            Databases[Others],
+            Databases[Database.System]),
+    };
 
     /// <summary>What was granted for exactly this, without what follows from other grants.</summary>
     public string Granted(string database, string? collection = null) =>
@@ -72,6 +92,25 @@ internal sealed record User(string Name, string PasswordHash, bool Active, JsonO
         ["collections"] = Collections.DeepClone(),
         ["tokens"] = new JsonArray([.. Tokens.Select(static t => (JsonNode)t.ToFile())]),
     };
+
+    private static string Highest(params ReadOnlySpan<JsonNode?> grants)
+    {
+        var highest = None;
+        foreach (var grant in grants)
+        {
+            if ((string?)grant == ReadWrite)
+            {
+                return ReadWrite;
+            }
+
+            if ((string?)grant == ReadOnly)
+            {
+                highest = ReadOnly;
+            }
+        }
+
+        return highest;
+    }
 
     private JsonObject Merged(JsonObject extra) =>
         Extra.Count == 0 ? (JsonObject)extra.DeepClone() : MergedAttributes.Merge(Extra, extra, keepNull: true);

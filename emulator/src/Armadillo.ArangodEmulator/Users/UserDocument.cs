@@ -25,6 +25,7 @@ internal static class UserDocument
         {
             var slash = place.IndexOf('/', StringComparison.Ordinal);
             var entry = Database(databases, place[..slash]);
+            entry["permissions"] ??= new JsonObject { ["undefined"] = true };
             var collections = entry["collections"] as JsonObject ?? [];
             collections[place[(slash + 1)..]] = new JsonObject { ["permissions"] = Permissions((string)level!) };
             entry["collections"] ??= collections;
@@ -57,7 +58,7 @@ internal static class UserDocument
         var (databases, collections) = (new JsonObject(), new JsonObject());
         foreach (var (database, entry) in document["databases"] as JsonObject ?? [])
         {
-            if (entry?["permissions"] is JsonObject own)
+            if (entry?["permissions"] is JsonObject own && !Is(own, "undefined"))
             {
                 databases[database] = Level(own);
             }

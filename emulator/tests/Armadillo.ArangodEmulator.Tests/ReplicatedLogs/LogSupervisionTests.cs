@@ -133,13 +133,13 @@ public sealed class LogSupervisionTests
         Assert.Equal("PRMR-4", await agency.LeaderAsync(2));
         Assert.Equal(["PRMR-2", "PRMR-3", "PRMR-4"], (await agency.PlanAsync("/participantsConfig/participants"))!.AsObject().Select(p => p.Key));
 
-        // A leader that has left meanwhile would never lead: the log keeps what it has.
+        // As in the source, a leader that has left is not refused, although it will never lead.
         await agency.WriteAsync("""
             {"arango/Target/ToDo/78":{"type":"reconfigureReplicatedLog","database":"d","logId":1,"jobId":"78","operations":[
               {"operation":"set-leader","participant":"PRMR-1"}]} }
             """);
-        await Eventually.Async(async () => await agency.AtAsync("Target/Failed/78") is not null);
-        Assert.Equal("PRMR-4", (string?)await agency.AtAsync("Target/ReplicatedLogs/d/1/leader"));
+        await Eventually.Async(async () => await agency.AtAsync("Target/Pending/78") is not null);
+        Assert.Equal("PRMR-1", (string?)await agency.AtAsync("Target/ReplicatedLogs/d/1/leader"));
     }
 
     [Fact]

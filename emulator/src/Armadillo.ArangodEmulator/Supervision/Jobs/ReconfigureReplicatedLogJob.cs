@@ -65,7 +65,7 @@ internal sealed class ReconfigureReplicatedLogJob(JobEntry entry) : Job(entry)
         return true;
     }
 
-    /// <summary>Does the operation, or tells why not. A leader that is no participant would keep the log from ever becoming what is wanted.</summary>
+    /// <summary>Does the operation, or tells why not. As in the source, a leader need not be a participant; the job then never ends.</summary>
     private static string? Refused(JsonObject target, string? operation, string? participant)
     {
         var participants = target["participants"] as JsonObject ?? [];
@@ -74,8 +74,6 @@ internal sealed class ReconfigureReplicatedLogJob(JobEntry entry) : Job(entry)
             case "set-leader" when participant is null:
                 target.Remove("leader");
                 return null;
-            case "set-leader" when !participants.ContainsKey(participant):
-                return $"server {participant} is no participant of the replicated log";
             case "set-leader":
                 target["leader"] = participant;
                 return null;

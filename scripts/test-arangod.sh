@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs every test of the ArangoDB kit and of its samples that does not need the emulator against the arangod that ARMADILLO_ARANGOD names.
 # Also runs the emulator's tests of documents and AQL against it, and lists the answers that differ.
-# docs/design/arangod-assumptions.md says which of the kit's assumptions each test checks.
+# docs/design/arangod-assumptions.md says which of the kit's assumptions each test checks, including the undocumented routes of
+# the reset and the memory of a single server and of a cluster.
 # Ends with one line: N passed, N failed, N skipped. Needs Linux, the .NET SDK and, for an image, Docker or Podman.
 # Usage: ARMADILLO_ARANGOD=docker:arangodb:3.12 scripts/test-arangod.sh [--community] [NAME]
 #   --community   Leaves out the tests of enterprise features, which the Community Edition lacks before 3.12.5.

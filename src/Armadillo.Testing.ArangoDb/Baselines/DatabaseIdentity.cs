@@ -12,6 +12,8 @@ internal sealed record DatabaseIdentity(string Id, JsonObject Properties, JsonOb
     /// <summary>Servers cache Foxx services and user-defined functions, so their documents cannot simply be written back.</summary>
     private static readonly string[] _codeCollections = ["_apps", "_aqlfunctions"];
 
+    public bool IsOneShard => $"{Properties["sharding"]}" == "single";
+
     public static async Task<DatabaseIdentity> ReadAsync(
         DatabaseClient database, List<string> collections, CancellationToken cancellationToken)
     {

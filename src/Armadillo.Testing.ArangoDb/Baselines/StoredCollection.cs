@@ -18,6 +18,9 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
 
     public string Name => name;
 
+    /// <summary>Whether the database chooses the prototype of each collection, and refuses a request that names it.</summary>
+    public bool IsInOneShardDatabase { get; init; }
+
     /// <summary>Whether its shards follow those of another collection, which must exist first.</summary>
     public bool HasPrototype => IsDistributedLikeAnother(_properties);
 
@@ -52,6 +55,11 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         foreach (var property in _fixedProperties.Concat(_changeableProperties).Where(property => _properties[property] is not null))
         {
             body[property] = _properties[property]!.DeepClone();
+        }
+
+        if (IsInOneShardDatabase)
+        {
+            body.Remove("distributeShardsLike");
         }
 
         return database.SendAsync(HttpMethod.Post, "collection", body, cancellationToken);

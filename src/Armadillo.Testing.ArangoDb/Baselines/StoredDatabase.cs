@@ -35,7 +35,9 @@ internal sealed class StoredDatabase(DatabaseClient database)
         _identity = await DatabaseIdentity.ReadAsync(database, names, cancellationToken).ConfigureAwait(false);
         _ids.Add(_identity.Id);
         _excludedCollection = names.Find(name => database.IsExcluded(name, exclusions));
-        _collections = [.. names.Where(name => database.IsTracked(name, exclusions)).Select(name => new StoredCollection(database, name))];
+        _collections = names.Where(name => database.IsTracked(name, exclusions))
+            .Select(name => new StoredCollection(database, name) { IsInOneShardDatabase = _identity.IsOneShard })
+            .ToList();
         await ResetPass.ForEachAsync(_collections, static (collection, token) => collection.CaptureAsync(token), cancellationToken)
             .ConfigureAwait(false);
         StoredDefinitions[] kinds = [_graphs, _views, Analyzers];

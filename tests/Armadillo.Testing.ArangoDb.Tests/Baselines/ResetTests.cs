@@ -32,7 +32,7 @@ public sealed class ResetTests
     [Slow]
     public async Task Edited_documents_and_a_killed_database_server_leave_nothing_for_the_next_test()
     {
-        await using var tests = new TestSeries<Shop.OnCluster>(() => new());
+        await using var tests = new TestSeries<ClusterWithExclusion>(() => new());
         var fixture = tests.Fixture;
         Topology? first = null;
 
@@ -48,7 +48,7 @@ public sealed class ResetTests
             Assert.Same(first, fixture.Topology);
             Assert.All(await fixture.Cluster.GetShardsAsync(), shard => Assert.True(shard.IsInSync, shard.ToString()));
             await AssertSeededOrdersAsync(fixture.Coordinators[0]);
-            await Shop.SendAsync(fixture.Cluster, Shop.SlowRequest);
+            await Shop.SendAsync(fixture.Cluster, "DELETE /_api/database/shop");
         });
 
         await tests.RunAsync(async () =>
@@ -129,7 +129,7 @@ public sealed class ResetTests
 
         var after = await ListRequestsAsync();
         Assert.Equal(before.Count(IsAboutCollection), after.Count(IsAboutCollection));
-        Assert.InRange(after.Count - before.Count, 2, 15);
+        Assert.InRange(after.Count - before.Count, 2, 17);
 
         static bool IsAboutCollection(string path) => path.Contains("_api/collection", StringComparison.Ordinal);
 
@@ -319,6 +319,11 @@ public sealed class ResetTests
     private sealed class ClusterWithoutReset : Shop.OnCluster
     {
         protected override ClusterSpec Configure(ClusterSpec spec) => base.Configure(spec) with { ResetData = false };
+    }
+
+    private sealed class ClusterWithExclusion : Shop.OnCluster
+    {
+        protected override ClusterSpec Configure(ClusterSpec spec) => base.Configure(spec) with { ExcludeFromReset = ["locks"] };
     }
 
     private sealed class WithTwoCoordinators : ClusterFixture

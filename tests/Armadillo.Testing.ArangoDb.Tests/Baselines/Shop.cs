@@ -11,8 +11,7 @@ internal static class Shop
     /// <summary>A name that breaks every URL and query into which it is pasted.</summary>
     public const string OddUser = "o'dd ?#%2F&user";
 
-    /// <summary>A change that only the slow path undoes.</summary>
-    public const string SlowRequest = "POST /_api/document/tickets {}";
+    private const string TakeTicket = "POST /_api/document/tickets {}";
 
     public static IReadOnlyList<StateChange<ArangoTopology>> FastChanges { get; } =
     [
@@ -94,14 +93,8 @@ internal static class Shop
 
     public static IReadOnlyList<StateChange<ArangoTopology>> SlowChanges { get; } =
     [
-        Change("use an autoincrement key after a seeded one", SlowRequest),
+        Change("use an autoincrement key after a seeded one", TakeTicket),
     ];
-
-    public static async Task SeedTicketsAsync(ArangoTopology arango)
-    {
-        await SendAsync(arango, """POST /_api/collection {"name":"tickets","keyOptions":{"type":"autoincrement"}}""");
-        await SendAsync(arango, SlowRequest);
-    }
 
     public static async Task SeedAsync(ArangoTopology arango)
     {
@@ -154,6 +147,13 @@ internal static class Shop
         var response = await server.SendAsync(new HttpMethod(parts[0]), parts[1], parts.Length > 2 ? JsonNode.Parse(parts[2]) : null);
         Assert.True(response.IsSuccess, $"{request}: {response}");
         return response.Json!;
+    }
+
+    /// <summary>Only the slow path restores the key generator of this collection.</summary>
+    private static async Task SeedTicketsAsync(ArangoTopology arango)
+    {
+        await SendAsync(arango, """POST /_api/collection {"name":"tickets","keyOptions":{"type":"autoincrement"}}""");
+        await SendAsync(arango, TakeTicket);
     }
 
     private static StateChange<ArangoTopology> Fast(string name, params string[] requests) => Change(name, requests) with { IsFast = true };

@@ -71,8 +71,8 @@ public sealed class CleanupTests : IAsyncLifetime
             Assert.Equal(200, (int)(await database.HttpClient.PostAsync("_api/collection", new StringContent("{\"name\":\"orders\"}"))).StatusCode);
         }
 
-        var other = await databases[0].HttpClient.DeleteAsync(new Uri(databases[1].HttpClient.BaseAddress!, "_api/collection/orders"));
-        Assert.Equal(403, (int)other.StatusCode);
+        var other = await databases[0].HttpClient.GetAsync(new Uri(databases[1].HttpClient.BaseAddress!, "_api/collection"));
+        Assert.Equal(401, (int)other.StatusCode);
         Assert.Equal(3, (await _fixture.Coordinators[0].GetAsync("/_api/database"))["result"]!.AsArray().Count);
         foreach (var scope in scopes)
         {

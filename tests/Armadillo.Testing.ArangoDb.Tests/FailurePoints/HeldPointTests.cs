@@ -43,7 +43,7 @@ public sealed class HeldPointTests
 
         for (var round = 0; round < 2; round++)
         {
-            await tests.RunAsync(async () =>
+            var output = await tests.RunAsync(async () =>
             {
                 Assert.False(await CanInsertAsync(fixture));
                 await (way switch
@@ -51,10 +51,11 @@ public sealed class HeldPointTests
                     "handle" => fixture.Point.ClearAsync(),
                     "all" => fixture.FailurePoints.ClearAsync(),
                     "restart" => fixture.Server.RestartAsync(),
-                    _ => Shop.SendAsync(fixture.Running, Shop.SlowRequest),
+                    _ => Shop.SendAsync(fixture.Running, "DELETE /_api/collection/tickets"),
                 });
                 Assert.Equal(way != "slow reset", await CanInsertAsync(fixture));
             });
+            Assert.Equal(way == "slow reset", output.Contains("slow reset", StringComparison.Ordinal));
         }
     }
 

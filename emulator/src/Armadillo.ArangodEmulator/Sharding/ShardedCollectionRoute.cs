@@ -42,7 +42,7 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
     {
         ("GET" or "HEAD", [_]) => Reply.Ok(PlannedProperties.Summary(collection)),
         ("DELETE", [_]) => await DropAsync(collection, request.QueryFlag("isSystem"), request.Aborted),
-        ("GET" or "HEAD", [_, "properties"]) => Located(request, PlannedProperties.Full(collection)),
+        ("GET" or "HEAD", [_, "properties"]) => Located(request, Properties(collection)),
         ("PUT", [_, "properties"]) => await ChangeAsync(request, collection, BodyObject(body)),
         ("GET" or "HEAD", [_, "count"]) => await CountAsync(request, collection),
         ("GET" or "HEAD", [_, "figures"]) => Located(
@@ -65,6 +65,18 @@ internal sealed class ShardedCollectionRoute(ServerContext server) : DataRoute(s
         var collection = await Cluster.Plan.GetAsync(request.Database, name, request.Aborted);
         CollectionRights.Check(request, collection.Name);
         return collection;
+    }
+
+    /// <summary>As the manual says, the prototype is shown by its name. The plan has its ID.</summary>
+    private JsonObject Properties(PlannedCollection collection)
+    {
+        var properties = PlannedProperties.Full(collection);
+        if (collection.DistributeShardsLike is { } id && Cluster.Plan.Find(collection.Database, id) is { } prototype)
+        {
+            properties["distributeShardsLike"] = prototype.Name;
+        }
+
+        return properties;
     }
 
     private Reply List(ServerRequest request)

@@ -62,7 +62,7 @@ public sealed class CollectionGroupTests(GroupCluster cluster) : IClassFixture<G
         // The interface shows what a database of version 1 would show.
         var properties = (await cluster.GetAsync("/_api/collection/second/properties")).Body!;
         Assert.Equal(
-            (2, 2, 1, first),
+            (2, 2, 1, "first"),
             ((int)properties["numberOfShards"]!, (int)properties["replicationFactor"]!, (int)properties["writeConcern"]!, (string)properties["distributeShardsLike"]!));
         Assert.Equal(1207, (await cluster.SendAsync(HttpMethod.Post, "/_api/collection", """{"name":"first"}""")).ErrorNum);
 

@@ -133,6 +133,17 @@ public sealed class AssumptionTests(SharedCluster shared) : IClassFixture<Shared
     }
 
     [Fact]
+    public async Task A_single_server_with_little_data_needs_at_most_a_quarter_more()
+    {
+        await using var lab = new Lab();
+        await using var single = await lab.Starter.StartAsync(Lab.SingleServer);
+
+        var usage = await single.Server.Instance.MeasureAsync();
+
+        Assert.InRange(usage!.MemoryBytes, 1, new TestOptions().ReservedMemoryPerInstance * 5 / 4);
+    }
+
+    [Fact]
     public async Task A_failed_server_has_a_queued_job_so_the_wait_for_its_shards_includes_the_failover()
     {
         // An election delays FAILED by 55 s, which is only worth checking on a real server.

@@ -65,7 +65,7 @@ internal sealed class ReconfigureReplicatedLogJob(JobEntry entry) : Job(entry)
         return true;
     }
 
-    /// <summary>Does the operation, or tells why not. As in the source, a leader need not be a participant; the job then never ends.</summary>
+    /// <summary>Does the operation, or tells why not. As in the source, it accepts a leader that is no participant.</summary>
     private static string? Refused(JsonObject target, string? operation, string? participant)
     {
         var participants = target["participants"] as JsonObject ?? [];

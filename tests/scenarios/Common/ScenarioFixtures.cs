@@ -60,7 +60,7 @@ public sealed class Clerk
 #if TOPOLOGY_TESTS
     public Clerk(ArangoAgency agency, ITestRun run, TestContext output)
 #elif XUNIT_V3
-    public Clerk(ArangoAgency agency, ITestRun run, ITestOutputHelper output)
+    public Clerk(ArangoAgency agency, ITestRun run, global::Xunit.ITestOutputHelper output)
 #else
     public Clerk(ArangoAgency agency, ITestRun run, global::Xunit.Abstractions.ITestOutputHelper output)
 #endif

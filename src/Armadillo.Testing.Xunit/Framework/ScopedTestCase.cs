@@ -208,6 +208,9 @@ internal sealed class ScopedTestRunner(
     private Task<Tuple<decimal, string>> InvokeInScopeAsync(TestScope scope, ExceptionAggregator aggregator)
     {
         _scope = scope;
+
+        // xUnit puts the output of this test into the array, which the other tests of the class use too.
+        ConstructorArguments = [.. ConstructorArguments];
         return base.InvokeTestAsync(aggregator);
     }
 }

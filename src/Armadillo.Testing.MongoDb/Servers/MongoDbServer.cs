@@ -75,6 +75,9 @@ public sealed class MongoDbServer : IRecordableResource
         }
 
         var primary = await WaitForPrimaryAsync(null, cancellationToken).ConfigureAwait(false);
+
+        // Any member may lead, so there is nothing to undo.
+        Topology.AddChangeOfTest("an election of the primary", subject: Instance.Name, isActive: static () => false, undoAsync: null);
         await MongoConnection.RunAsync(primary, new("replSetStepDown", StepDownSeconds), cancellationToken).ConfigureAwait(false);
         return await Topology.WaitForNewLeaderAsync(primary, null, cancellationToken).ConfigureAwait(false);
     }

@@ -71,6 +71,20 @@ public sealed class CrashRecoveryTests
         await tests.RunAsync(() => Assert.NotSame(crashed, tests.Fixture.Topology));
     }
 
+    [Fact]
+    public async Task A_set_up_that_has_asked_only_for_an_isolated_resource_keeps_its_servers()
+    {
+        await using var tests = await Series.StartAsync(() => new FileSystem());
+        var topology = tests.Fixture.Topology;
+        var series = new ClassSeries<FileSystem>(tests, "Class");
+
+        // The kits create such a resource through this property.
+        await series.SetUpAsync(() => Task.FromResult(tests.Fixture.Services));
+        await series.RunCrashingAsync(() => CrashAsync(topology, "files"));
+
+        await series.RunAsync(() => ExpectAsync(tests.Fixture, topology, "seed"));
+    }
+
     private static async Task<ClassSeries<FileSystem>> SetUpAsync(TestSeries<FileSystem> tests)
     {
         var series = new ClassSeries<FileSystem>(tests, "Class");

@@ -46,7 +46,7 @@ public sealed class SharedChangeTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_change_that_is_not_undone_fails_no_test_and_leads_to_fresh_servers(bool hasUndo)
+    public async Task A_change_that_is_not_undone_fails_no_test_and_is_named(bool hasUndo)
     {
         var first = await BeginAsync(() => _server.Topology.AddChangeOfTest(
             "the promotion", "role", static () => true, hasUndo ? static _ => throw new IOException("refused") : null));
@@ -55,7 +55,8 @@ public sealed class SharedChangeTests : IAsyncLifetime
 
         var second = await BeginAsync();
 
-        Assert.NotSame(changed, second.Leases.All[0].Topology);
+        Assert.Same(changed, second.Leases.All[0].Topology);
+        Assert.Contains(_warnings, warning => warning.Contains("the promotion stays after test", StringComparison.Ordinal));
         Assert.Empty(await second.EndAsync(TestOutcome.Passed, failure: null));
     }
 

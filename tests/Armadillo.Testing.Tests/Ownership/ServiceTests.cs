@@ -49,11 +49,14 @@ public sealed class ServiceTests : IAsyncDisposable, IAsyncLifetime
             var scope = await BeginAsync(typeof(Reception), name);
             scope.Enter();
             var reception = (Reception)scope.Resolve(typeof(Reception));
-            using var own = _hotel.Services.CreateScope();
+            using (var own = _hotel.Services.CreateScope())
+            {
+                Room[] rooms = [.. reception.Rooms, own.ServiceProvider.GetRequiredService<Guest>().Room];
 
-            Room[] rooms = [.. reception.Rooms, own.ServiceProvider.GetRequiredService<Guest>().Room];
+                Assert.Equal(Enumerable.Repeat($"room of {name}", 7), rooms.Select(room => room.Name));
+            }
 
-            Assert.Equal(Enumerable.Repeat($"room of {name}", 6), rooms.Select(room => room.Name));
+            Assert.Equal(DayOfWeek.Friday, reception.Day);
             await EndAsync(scope);
         }
     }
@@ -104,6 +107,7 @@ public sealed class ServiceTests : IAsyncDisposable, IAsyncLifetime
     [Theory]
     [InlineData(typeof(Register), "Register asks for Room", "it is a singleton", "Register Register with AddScoped")]
     [InlineData(typeof(Archive), "Guest asks for Room", "for the singleton Archive", "Register Archive with AddScoped")]
+    [InlineData(typeof(Captive), "Guest asks for Room", "for the singleton Captive", "Register Captive with AddScoped")]
     [InlineData(typeof(Statue), "Statue asks for Topology", "it is a singleton", "Register Statue with AddScoped")]
     [InlineData(typeof(Holder<Uri>), "Holder<Uri> asks for Uri", "Hotel and the services of the assembly do not provide", "register it")]
     public async Task A_service_that_cannot_be_created_is_named_with_the_reason(Type service, string request, string reason, string remedy)
@@ -128,6 +132,31 @@ public sealed class ServiceTests : IAsyncDisposable, IAsyncLifetime
 
         var message = Assert.Throws<TestServiceException>(() => second.Resolve(typeof(Owner))).Message;
         Assert.Matches("The singleton Owner holds the Topology .*after first: .* was removed", message);
+    }
+
+    [Fact]
+    public async Task A_scope_that_keeps_the_resource_of_a_test_fails_that_test()
+    {
+        var scope = await _run.BeginAsync(new FakeTest("test"), typeof(object), [_hotel], []);
+        scope.Enter();
+        using var kept = _hotel.Services.CreateScope();
+        kept.ServiceProvider.GetRequiredService<Guest>();
+
+        var problem = Assert.Single(await scope.EndAsync(TestOutcome.Passed, failure: null));
+
+        Assert.Matches("^Guest asks for Room.*a scope that has outlived the test", problem.Message);
+    }
+
+    [Fact]
+    public async Task The_users_own_registration_of_a_resource_wins_and_isolates_nothing()
+    {
+        using var entered = _run.Enter();
+        await using var hostel = new Hostel();
+        var scope = await _run.BeginAsync(new FakeTest("test"), typeof(Tuple<Guest>), [hostel], []);
+
+        Assert.Equal("the dormitory", ((Guest)scope.Resolve(typeof(Guest))).Room.Name);
+        Assert.False(scope.Leases.All[0].IsShared);
+        await EndAsync(scope);
     }
 
     [Fact]
@@ -188,6 +217,8 @@ public sealed class ServiceTests : IAsyncDisposable, IAsyncLifetime
             .AddSingleton<ITestResourceFactory, Rooms>()
             .AddScoped(typeof(Holder<>))
             .AddTransient(typeof(Pair<,>))
+            .AddTransient(typeof(Locator<>))
+            .AddSingleton(static provider => new Captive(provider.CreateScope().ServiceProvider.GetRequiredService<Guest>()))
             .AddScoped<Guest>()
             .AddKeyedScoped<Guest>("late")
             .AddScoped(static provider => new Booking(provider.GetRequiredService<Room>()))
@@ -226,9 +257,31 @@ public sealed class ServiceTests : IAsyncDisposable, IAsyncLifetime
     }
 
     private sealed class Reception(
-        IEnumerable<Guest> guests, [FromKeyedServices("late")] Guest late, Booking booking, Holder<Room> holder, IServiceProvider provider)
+        IEnumerable<Guest> guests,
+        [FromKeyedServices("late")] Guest late,
+        Booking booking,
+        Holder<Room> holder,
+        Locator<Room> locator,
+        IServiceProvider provider,
+        DayOfWeek? day = DayOfWeek.Friday)
     {
-        public Room[] Rooms => [guests.Single().Room, late.Room, booking.Room, holder.Value, provider.GetRequiredService<Room>()];
+        public DayOfWeek? Day => day;
+
+        public Room[] Rooms =>
+            [guests.Single().Room, late.Room, booking.Room, holder.Value, locator.Value, provider.GetRequiredService<Room>()];
+    }
+
+    private sealed class Locator<T>(IServiceProvider provider)
+    {
+        public T Value => (T)provider.GetRequiredService(typeof(T));
+    }
+
+    private sealed record Captive(Guest Guest);
+
+    private sealed class Hostel() : ServerFixture("sleep", "1000")
+    {
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.AddSingleton<ITestResourceFactory, Rooms>().AddSingleton(new Room("the dormitory")).AddScoped<Guest>();
     }
 
     private sealed record Holder<T>(T Value) : IHolder

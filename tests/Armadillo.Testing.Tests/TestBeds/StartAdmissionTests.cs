@@ -69,6 +69,24 @@ public sealed class StartAdmissionTests : IAsyncLifetime
         Assert.Contains("no other servers of this run can stop", Assert.Single(_warnings), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_running_test_does_not_wait_for_other_classes()
+    {
+        _machine.Memory = 2 * Gibibyte;
+        await _classes.BeginAsync<Cluster>();
+        using var entered = _run.Enter();
+        var test = await _run.BeginAsync(new FakeTest("test"), typeof(object), [], []);
+        test.Enter();
+
+        await using (var own = new Cluster(_machine))
+        {
+            await own.StartAsync();
+        }
+
+        Assert.Contains("would count against its timeout", Assert.Single(_warnings), StringComparison.Ordinal);
+        Assert.Empty(await test.EndAsync(TestOutcome.Passed, failure: null));
+    }
+
     [Theory]
     [InlineData(false, "10 s")]
     [InlineData(true, "120 s")]

@@ -45,5 +45,5 @@ internal sealed class SharedChanges
 /// <param name="Description">The change in words.</param>
 /// <param name="Subject">Equal for changes of which one overwrites another.</param>
 /// <param name="IsActive">Returns false once the test has undone the change itself.</param>
-/// <param name="UndoAsync">Undoes it; null when only fresh servers can.</param>
+/// <param name="UndoAsync">Undoes it; null when only a reset can.</param>
 internal sealed record SharedChange(string Description, string Subject, Func<bool> IsActive, Func<CancellationToken, Task>? UndoAsync);

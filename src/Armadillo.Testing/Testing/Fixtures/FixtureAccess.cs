@@ -276,8 +276,12 @@ internal sealed class FixtureAccess
         if (usesServers)
         {
             GiveAddressAsync(scope, testBed).GetAwaiter().GetResult();
+            return;
         }
-        else if (scope is not null && scope.MustIsolate(_definition.Fixture, testBed) && SetUpData.Of(testBed).IsInUse)
+
+        // Fresh servers would lack an isolated resource that the set-up creates.
+        scope?.SetUp.NoteUse(testBed);
+        if (scope is not null && scope.MustIsolate(_definition.Fixture, testBed) && SetUpData.Of(testBed).IsInUse)
         {
             // The reset between two classes could remove an isolated resource that is in no baseline.
             scope.OpenAsync(_definition.Fixture, testBed).GetAwaiter().GetResult();

@@ -43,7 +43,7 @@ public static class ItemOwnership
     /// <param name="description">The change in words.</param>
     /// <param name="subject">Equal for changes of which one overwrites another. They are undone when the last of their tests ends.</param>
     /// <param name="isActive">Returns false once the change has been undone.</param>
-    /// <param name="undoAsync">Undoes the change; <see langword="null"/> if only fresh servers can.</param>
+    /// <param name="undoAsync">Undoes the change; <see langword="null"/> if only a reset can, which leads to another warning.</param>
     public static void AddChangeOfTest(
         this Topology topology, string description, string subject, Func<bool> isActive, Func<CancellationToken, Task>? undoAsync)
     {

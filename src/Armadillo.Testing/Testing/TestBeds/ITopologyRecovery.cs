@@ -3,10 +3,7 @@ namespace Armadillo.Testing.TestBeds;
 /// <summary>Returns the servers of one test bed to their baseline after a crash, instead of replacing them.</summary>
 internal interface ITopologyRecovery
 {
-    /// <summary>Returns whether fresh servers would lack something that later tests need.</summary>
-    bool IsReplacementLossy(TestBed testBed);
-
-    /// <summary>Returns whether a replacement would be lossy, and there is a baseline to return to.</summary>
+    /// <summary>Returns whether fresh servers would lack something that later tests need, and there is a baseline to return to.</summary>
     bool IsWorthwhile(TestBed testBed);
 
     /// <summary>Restarts and resets the servers. The caller has them to itself, and has accepted the crash.</summary>

@@ -107,7 +107,7 @@ internal sealed class StartAdmission(TimeProvider time, Func<long> getFreeMemory
 
             _waiting[testBed] = [.. testBed.Owners?.ListWaiters() ?? []];
             changed = _changed.Task;
-            obstacle = _starting.Count == 0 ? FindObstacle() : null;
+            obstacle = _starting.Count == 0 ? FindObstacle(testBed) : null;
             if (obstacle is not null)
             {
                 _starting.Add(testBed);
@@ -130,8 +130,13 @@ internal sealed class StartAdmission(TimeProvider time, Func<long> getFreeMemory
     }
 
     /// <summary>Returns why no memory is going to become free; null while some may.</summary>
-    private string? FindObstacle()
+    private string? FindObstacle(TestBed testBed)
     {
+        if (testBed.Owners is { IsStartedByTest: true })
+        {
+            return "a running test has started them, and the wait would count against its timeout";
+        }
+
         var waiters = _waiting.Values.SelectMany(list => list).ToHashSet();
         var ending = _running.Where(other => other.Owners?.CanEndWithout(other, waiters) is true).ToList();
         if (ending.Count == 0)
@@ -177,6 +182,9 @@ internal sealed class StartAdmission(TimeProvider time, Func<long> getFreeMemory
 /// <summary>Knows which tests, set-ups and classes keep a test bed running.</summary>
 internal interface ITestBedOwners
 {
+    /// <summary>Whether the calling code, which starts the test bed, belongs to a running test.</summary>
+    bool IsStartedByTest { get; }
+
     /// <summary>Returns those that cannot end before the test bed has started. It is called by the code of that start.</summary>
     IEnumerable<object> ListWaiters();
 

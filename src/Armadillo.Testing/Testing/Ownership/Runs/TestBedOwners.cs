@@ -8,15 +8,15 @@ namespace Armadillo.Testing.Ownership;
 /// <param name="creator">The owners of the fixture that has created the test bed.</param>
 internal sealed class TestBedOwners(AssemblyRun run, FixtureOwners creator) : ITestBedOwners
 {
-    public IEnumerable<object> ListWaiters() => creator.ListTemporary().Append(TestScope.Find(run)).SelectMany(AddSurrounding);
+    public bool IsStartedByTest => TestScope.Find(run) is not null;
+
+    public IEnumerable<object> ListWaiters() => creator.ListTemporary().SelectMany(AddSurrounding);
 
     public bool CanEndWithout(TestBed testBed, IReadOnlySet<object> waiters) => !waiters.Contains(testBed)
         && ListUsers(testBed).All(owners => owners.ListTemporary() is [_, ..] temporary && !temporary.Exists(waiters.Contains));
 
-    private static IEnumerable<object> AddSurrounding(object? owner) => owner switch
+    private static IEnumerable<object> AddSurrounding(object owner) => owner switch
     {
-        null => [],
-        TestScope test => [test, .. test.Leases.Owners, .. test.Leases.All.Select(lease => lease.TestBed)],
         SetUp setUp => setUp.Chain,
         RequestingClass testClass => [testClass, .. testClass.TestBeds],
         _ => [owner],

@@ -16,6 +16,10 @@ internal sealed record Registration(ServiceDescriptor Descriptor, ConstructorInf
         ? Descriptor.KeyedImplementationFactory is not null
         : Descriptor.ImplementationFactory is not null;
 
+    /// <summary>Whether its only constructor has an <see cref="IServiceProvider"/>.</summary>
+    public bool AsksForProvider =>
+        Dependencies.Any(dependency => dependency.Type == typeof(IServiceProvider)) && Constructor!.DeclaringType!.GetConstructors() is [_];
+
     /// <summary>The parameters of the constructor, except the one that receives the key of the service.</summary>
     public IEnumerable<ServiceRequest> Dependencies => ListDependencies(Constructor, Descriptor.ServiceKey);
 

@@ -93,16 +93,8 @@ internal sealed class ServiceContainer
             : Services.GetServices<IKitServers>().FirstOrDefault(kit => kit.ServerType == type)?.OnlyServer;
     }
 
-    private bool NeedsResolver(Registration registration)
-    {
-        if (registration.HasFactory || Graph.ReachesOutside(registration))
-        {
-            return true;
-        }
-
-        return !registration.IsSingleton && registration.Constructor?.DeclaringType!.GetConstructors().Length == 1
-            && registration.Dependencies.Any(dependency => dependency.Type == typeof(IServiceProvider));
-    }
+    private bool NeedsResolver(Registration registration) =>
+        registration is { HasFactory: true } or { IsSingleton: false, AsksForProvider: true } || Graph.ReachesOutside(registration);
 
     private ServiceDescriptor Connect(Registration registration)
     {

@@ -24,8 +24,8 @@ internal sealed class ServiceResolver(ServiceContainer container, IServiceProvid
 
     private Registration? Singleton => asker is { IsSingleton: true } ? asker : Creating.FirstOrDefault(other => other.IsSingleton);
 
-    /// <summary>A scope that the user has created belongs to the test that uses it.</summary>
-    private TestServices? Test => IsRoot ? null : State.Test ?? TestScope.Running?.Services;
+    /// <summary>A scope that other code has created belongs to the test that uses it, unless that code creates a singleton.</summary>
+    private TestServices? Test => State.Test ?? (IsRoot || Singleton is not null ? null : TestScope.Running?.Services);
 
     private string AskerName => asker?.Name ?? "A service provider";
 
@@ -39,9 +39,8 @@ internal sealed class ServiceResolver(ServiceContainer container, IServiceProvid
 
         if (!container.Graph.Has(dependency))
         {
-            return Test is { } test
-                ? test.FindForService(serviceType, AskerName, State)
-                : container.FindLasting(serviceType, IsRoot ? Singleton : null);
+            var lasting = State.Test is null ? container.FindLasting(serviceType, Singleton) : null;
+            return lasting ?? Test?.FindForService(serviceType, AskerName, State);
         }
 
         return FindGeneric(dependency) ?? scope.GetService(serviceType);
@@ -87,6 +86,12 @@ internal sealed class ServiceResolver(ServiceContainer container, IServiceProvid
         }
     }
 
+    /// <summary>Reflection returns the default of a nullable enum as a number.</summary>
+    private static object? GetDefaultValue(ParameterInfo parameter) =>
+        parameter.DefaultValue is { } value && Nullable.GetUnderlyingType(parameter.ParameterType) is { IsEnum: true } type
+            ? Enum.ToObject(type, value)
+            : parameter.DefaultValue;
+
     private object? GetArgument(ParameterInfo parameter, object? key)
     {
         if (parameter.IsDefined(typeof(ServiceKeyAttribute)))
@@ -97,7 +102,7 @@ internal sealed class ServiceResolver(ServiceContainer container, IServiceProvid
         // As in the constructor of a test class, a default value wins over what the test could supply.
         var dependency = ServiceRequest.Of(parameter, key);
         return dependency.IsOptional && !container.Graph.Has(dependency)
-            ? parameter.DefaultValue
+            ? GetDefaultValue(parameter)
             : GetRequiredKeyedService(dependency.Type, dependency.Key);
     }
 
@@ -105,14 +110,20 @@ internal sealed class ServiceResolver(ServiceContainer container, IServiceProvid
     private object? FindGeneric(ServiceRequest dependency)
     {
         if (!dependency.Type.IsConstructedGenericType || container.Graph.Find(dependency) is not [var registration]
-            || registration.Descriptor.ServiceType != dependency.Type.GetGenericTypeDefinition()
-            || !container.Graph.ReachesOutside(registration))
+            || registration.Descriptor.ServiceType != dependency.Type.GetGenericTypeDefinition())
+        {
+            return null;
+        }
+
+        // A typed HttpClient is created by such a transient service. A scoped one would exist twice if the container created it too.
+        var isTransient = registration.Descriptor.Lifetime == ServiceLifetime.Transient;
+        if (!container.Graph.ReachesOutside(registration) && !(isTransient && registration.AsksForProvider))
         {
             return null;
         }
 
         var owner = registration.IsSingleton ? container.Services : scope;
-        return registration.Descriptor.Lifetime == ServiceLifetime.Transient
+        return isTransient
             ? CreateOwned()
             : owner.GetRequiredService<ServiceScopeState>().GetOrCreate(dependency, CreateOwned);
 
@@ -139,7 +150,7 @@ internal sealed class ServiceResolver(ServiceContainer container, IServiceProvid
             return new InvalidOperationException($"{request}, which is not registered.");
         }
 
-        if (IsRoot && Singleton is { } singleton)
+        if (Singleton is { } singleton)
         {
             var outlives = singleton == asker ? "it is a singleton" : $"it is created for the singleton {singleton.Name}";
             return new TestServiceException($"{request}, which belongs to one test or its class, but {outlives}, which outlives them. "
@@ -148,49 +159,5 @@ internal sealed class ServiceResolver(ServiceContainer container, IServiceProvid
 
         return new TestServiceException($"{request}, which belongs to one test or its class, but it is created for a singleton or "
             + "outside of the scope of a test. Register its users with AddScoped, and ask for it in the constructor of the test class.");
-    }
-}
-
-/// <summary>What <see cref="ServiceResolver"/> knows about one scope of a container, or about its root.</summary>
-internal sealed class ServiceScopeState
-{
-    private readonly Dictionary<ServiceRequest, object> _generics = [];
-
-    /// <summary>The test or class for which the library has created the scope; otherwise null.</summary>
-    public TestServices? Test { get; set; }
-
-    /// <summary>Whether a service of the scope has got something from outside of its container.</summary>
-    public bool HasBorrowed { get; set; }
-
-    public object GetOrCreate(ServiceRequest dependency, Func<object> create)
-    {
-        lock (_generics)
-        {
-            if (!_generics.TryGetValue(dependency, out var service))
-            {
-                service = _generics[dependency] = create();
-            }
-
-            return service;
-        }
-    }
-}
-
-/// <summary>Lets a scope dispose a service that the container has not created, in the order in which it disposes its own.</summary>
-internal sealed class ServiceDisposer : IAsyncDisposable, IDisposable
-{
-    public object? Service { get; set; }
-
-    public void Dispose() => (Service as IDisposable)?.Dispose();
-
-    public ValueTask DisposeAsync()
-    {
-        if (Service is IAsyncDisposable disposable)
-        {
-            return disposable.DisposeAsync();
-        }
-
-        Dispose();
-        return ValueTask.CompletedTask;
     }
 }

@@ -6,6 +6,7 @@ namespace Armadillo.Testing.Ownership;
 internal sealed class TestNeeds
 {
     private readonly HashSet<Type> _types = [];
+    private readonly HashSet<Type> _askedOfTest = [];
     private readonly HashSet<(ServiceContainer Container, Registration Registration)> _services = [];
 
     /// <param name="testClass">The class.</param>
@@ -16,6 +17,7 @@ internal sealed class TestNeeds
         var parameters = TestClasses.GetConstructorParameters(testClass);
         OfConstructor = [.. parameters.Select(parameter => parameter.ParameterType)];
         _types.UnionWith(OfConstructor);
+        _askedOfTest.UnionWith(OfConstructor);
         foreach (var parameter in parameters.Where(parameter => !parameter.HasDefaultValue))
         {
             Add(new ServiceRequest(parameter.ParameterType), home: null, findContainer, path: []);
@@ -29,6 +31,9 @@ internal sealed class TestNeeds
 
     /// <summary>The types of all parameters, and the classes of the services.</summary>
     public IReadOnlySet<Type> Types => _types;
+
+    /// <summary>The types of the parameters, except those that a service gets from its own container.</summary>
+    public IReadOnlySet<Type> AskedOfTest => _askedOfTest;
 
     /// <summary>The user's services among them.</summary>
     public IEnumerable<(ServiceContainer Container, Registration Registration)> Services => _services;
@@ -50,6 +55,11 @@ internal sealed class TestNeeds
         }
 
         _types.Add(dependency.Type);
+        if (!isAtHome)
+        {
+            _askedOfTest.Add(dependency.Type);
+        }
+
         if ((isAtHome ? home : findContainer(dependency.Type)) is not { } container)
         {
             return;

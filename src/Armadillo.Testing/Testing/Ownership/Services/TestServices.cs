@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Configuration;
 using Armadillo.Testing.FailurePoints;
@@ -19,6 +20,9 @@ internal sealed class TestServices : ITestArguments
     private readonly FixtureGroup _held;
     private readonly Source _assemblySource;
     private readonly Dictionary<Type, object> _resources = [];
+
+    /// <summary>The scopes that other code has created and that have got something of the test, each with its first request.</summary>
+    private readonly ConcurrentDictionary<ServiceScopeState, string> _foreignScopes = [];
 
     /// <param name="assemblyRun">The run.</param>
     /// <param name="testClass">The class.</param>
@@ -50,16 +54,15 @@ internal sealed class TestServices : ITestArguments
         type == typeof(ITestRun) || type == typeof(FailurePointSet)
         || testBeds.Any(testBed => testBed.ResourceFactories.Any(factory => factory.Type == type));
 
-    public bool AsksFor(Type type) => Needs.Types.Contains(type);
+    public bool AsksFor(Type type) => Needs.AskedOfTest.Contains(type);
 
     public void AddResource(Type type, object resource) => _resources.Add(type, resource);
 
     /// <summary>Returns the types of the fixtures that a service asks for, and that the class has not declared.</summary>
     public List<Type> ListMissingFixtures() =>
     [
-        .. Needs.Types.Except(Needs.OfConstructor).Where(TestClasses.IsFixture)
-            .Where(type => !_declared.Fixtures.Any(type.IsInstanceOfType))
-            .Where(type => !Needs.Services.Any(service => Creates(service.Registration, type))),
+        .. Needs.AskedOfTest.Except(Needs.OfConstructor).Where(TestClasses.IsFixture)
+            .Where(type => !_declared.Fixtures.Any(type.IsInstanceOfType)),
     ];
 
     /// <exception cref="TestServiceException">The class asks for an isolated resource that several topologies offer.</exception>
@@ -83,7 +86,17 @@ internal sealed class TestServices : ITestArguments
     public object? FindForService(Type type, string asker, ServiceScopeState scope)
     {
         var found = FindFrameworkArgument(type) ?? Find(type, asker) ?? (Own?.Run as IServiceProvider)?.GetService(type);
-        scope.HasBorrowed |= found is not null;
+        if (found is null)
+        {
+            return null;
+        }
+
+        scope.HasBorrowed = true;
+        if (scope.Test is null)
+        {
+            _foreignScopes.TryAdd(scope, DescribeRequest(type, asker));
+        }
+
         return found;
     }
 
@@ -106,14 +119,20 @@ internal sealed class TestServices : ITestArguments
             + "For a service of your own, register it in the fixture's ConfigureServices or in the services of the assembly.");
     }
 
-    /// <summary>Disposes all services.</summary>
-    public Task DisposeAsync(Problems problems) => DisposeAsync(static _ => true, problems);
+    /// <summary>Disposes all services, and reports those that would take something of the test to a later one.</summary>
+    public async Task DisposeAsync(Problems problems)
+    {
+        await DisposeAsync(static _ => true, problems).ConfigureAwait(false);
+        foreach (var request in _foreignScopes.Where(entry => !entry.Key.IsDisposed).Select(entry => entry.Value).Distinct())
+        {
+            problems.Add(new TestServiceException($"{request}, which belongs to one test, in a scope that has outlived the test. "
+                + "Dispose the scope in the test. IHttpClientFactory keeps the scopes of message handlers for later tests, so give such an "
+                + "object to the client instead."));
+        }
+    }
 
     public Task DisposeServicesAsync(TestBed testBed, Problems problems) =>
         DisposeAsync(source => source == _assemblySource || source.HasBorrowed || source.Container.TestBed == testBed, problems);
-
-    private static bool Creates(Registration service, Type type) =>
-        service.Descriptor.ServiceType == type || service.Constructor?.DeclaringType == type;
 
     private FixtureGroup CreateGroup(IReadOnlyList<ITopologyFixture> fixtures) => new(
         fixtures,

@@ -18,10 +18,12 @@ internal sealed class CrashRecovery : ITopologyRecovery
     /// <summary>Remembers a lease that has ended without its cleanup.</summary>
     public void Add(TopologyLease lease) => _interrupted.Enqueue((lease, lease.Crash));
 
-    public bool IsReplacementLossy(TestBed testBed) => !testBed.CanBeReplaced || SetUpData.Of(testBed).IsNeededOn(testBed.Topology);
-
-    public bool IsWorthwhile(TestBed testBed) =>
-        !testBed.SharesData && IsReplacementLossy(testBed) && SetUpData.Of(testBed).HasAllBaselines(testBed.Topology);
+    public bool IsWorthwhile(TestBed testBed)
+    {
+        var data = SetUpData.Of(testBed);
+        var isNeeded = !testBed.CanBeReplaced || data.IsNeededOn(testBed.Topology);
+        return isNeeded && !testBed.SharesData && data.HasAllBaselines(testBed.Topology);
+    }
 
     public async Task RecoverAsync(TestBed testBed, CrashReport crash, CancellationToken cancellationToken)
     {

@@ -13,7 +13,7 @@ internal static class TestAccess
     public static bool CanShare(TestNeeds needs, TestBed testBed, IEnumerable<ITopologyFixture> fixtures)
     {
         // A factory may ask for anything, so then only the test class itself can say that it needs no more than its resource.
-        IEnumerable<Type> declared = needs.IsIncomplete ? needs.OfConstructor : needs.Types;
+        IEnumerable<Type> declared = needs.IsIncomplete ? needs.OfConstructor : needs.AskedOfTest;
         if (!AdmitsParallelTests(testBed) || !testBed.ResourceFactories.Any(factory => declared.Contains(factory.Type)))
         {
             return false;

@@ -16,7 +16,9 @@ internal sealed class SharedServerState(TopologyLease lease) : TestStep
         {
             if (await TryUndoAsync(change, cancellationToken).ConfigureAwait(false) is { } obstacle)
             {
-                ReplaceOrWarn($"{change.Description} was not undone: {obstacle}");
+                // Later tests may not mind the change, but may have stored the addresses, so fresh servers could fail them.
+                lease.WarnOnce($"{change.Description} stays after {lease.Run.Test.DisplayName}: {obstacle}. "
+                    + TestUse.ExclusiveAccessAdvice);
             }
             else
             {
@@ -42,19 +44,5 @@ internal sealed class SharedServerState(TopologyLease lease) : TestStep
         {
             return e.GetFirstLine();
         }
-    }
-
-    /// <summary>Later tests may not mind the change, so it is no reason to take their data away.</summary>
-    private void ReplaceOrWarn(string problem)
-    {
-        var test = lease.Run.Test.DisplayName;
-        if (lease.SharesData || lease.TestBed.Recovery?.IsReplacementLossy(lease.TestBed) is not false)
-        {
-            lease.WarnOnce($"after {test}, {problem}. Later tests find the servers in that state. {TestUse.ExclusiveAccessAdvice}");
-            return;
-        }
-
-        lease.TestBed.RequestReplacement($"after {test}: {problem}");
-        lease.Report($"the next test gets a fresh topology: {problem}");
     }
 }

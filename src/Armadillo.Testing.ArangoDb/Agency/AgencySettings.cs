@@ -38,14 +38,31 @@ internal sealed class AgencySettings(IReadOnlyList<ArangoServer> agents, Tempora
             throw new TestSkippedException("the agency is run by others and does not report its delays, so they could not be restored");
         }
 
-        var config = (await changedAgents[0].GetAsync(Route, cancellationToken).ConfigureAwait(false))["configuration"];
-        var previousValues = newValues.Keys.ToDictionary(name => name, name => ConfigurationKeys.TryGetValue(name, out var key) ? config?[key]?.GetValue<double>() ?? 0 : GetDelay(changedAgents[0], name));
+        var previousValues = new Dictionary<string, double>();
         return await changes.ApplyAsync(
             $"agency configured with {string.Join(", ", newValues.Select(s => FormattableString.Invariant($"{s.Key} {s.Value} s")))}",
             subject: "the settings of the agency",
-            token => SendAsync(changedAgents, newValues, token),
-            token => Task.WhenAll(TemporaryChanges.SelectRunning(changedAgents).Select(agent => RestoreAsync(agent, token))),
+            token => changes.AgencySettings.ApplyAsync(previousValues, SetAllAsync, token),
+            token => changes.AgencySettings.UndoAsync(previousValues, RestoreAllAsync, token),
             cancellationToken).ConfigureAwait(false);
+
+        async Task SetAllAsync(CancellationToken token)
+        {
+            var config = (await changedAgents[0].GetAsync(Route, token).ConfigureAwait(false))["configuration"];
+            foreach (var name in newValues.Keys)
+            {
+                previousValues[name] = ConfigurationKeys.TryGetValue(name, out var key)
+                    ? config?[key]?.GetValue<double>() ?? 0
+                    : GetDelay(changedAgents[0], name);
+            }
+
+            await SendAsync(changedAgents, newValues, token).ConfigureAwait(false);
+        }
+
+        // Nothing was set if the previous values could not be read.
+        Task RestoreAllAsync(CancellationToken token) => previousValues.Count == 0
+            ? Task.CompletedTask
+            : Task.WhenAll(TemporaryChanges.SelectRunning(changedAgents).Select(agent => RestoreAsync(agent, token)));
 
         async Task RestoreAsync(ArangoServer agent, CancellationToken token)
         {

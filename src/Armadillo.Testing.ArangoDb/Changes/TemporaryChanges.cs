@@ -8,6 +8,10 @@ internal sealed class TemporaryChanges(Topology topology)
 {
     private ImmutableList<TemporaryChange> _activeChanges = [];
 
+    public ReplacedValues<(ArangoServer Server, string Topic), string> LogLevels { get; } = new();
+
+    public ReplacedValues<string, double> AgencySettings { get; } = new();
+
     /// <summary>The changes that are in effect, for crash reports.</summary>
     public IEnumerable<string> Describe() => _activeChanges.Select(change => change.Description);
 

@@ -18,20 +18,28 @@ public abstract partial class ArangoTopology
     {
         ArgumentException.ThrowIfNullOrEmpty(topic);
         var selected = (servers ?? ServerSelection.Running).SelectFrom(Servers);
-        var previousLevels = new Dictionary<ArangoServer, string>();
+        var previousLevels = new Dictionary<(ArangoServer Server, string Topic), string>();
         return Changes.ApplyAsync(
             $"log level {topic}={level.ToString().ToLowerInvariant()} of {string.Join(", ", selected.Select(s => s.Name))}",
             subject: $"log level {topic}",
-            async token =>
-            {
-                var levels = await Task.WhenAll(selected.Select(server => ReadLogLevelAsync(server, topic, token))).ConfigureAwait(false);
-                previousLevels = selected.Zip(levels).ToDictionary();
-                await Task.WhenAll(selected.Select(server => SetAsync(server, $"{level}".ToUpperInvariant(), token))).ConfigureAwait(false);
-            },
-
-            // A restart also resets them to those of the command line.
-            token => Task.WhenAll(TemporaryChanges.SelectRunning(previousLevels.Keys).Select(server => RestoreAsync(server, token))),
+            token => Changes.LogLevels.ApplyAsync(previousLevels, SetAllAsync, token),
+            token => Changes.LogLevels.UndoAsync(previousLevels, RestoreAllAsync, token),
             cancellationToken);
+
+        async Task SetAllAsync(CancellationToken token)
+        {
+            var levels = await Task.WhenAll(selected.Select(server => ReadLogLevelAsync(server, topic, token))).ConfigureAwait(false);
+            foreach (var (server, previousLevel) in selected.Zip(levels))
+            {
+                previousLevels[(server, topic)] = previousLevel;
+            }
+
+            await Task.WhenAll(selected.Select(server => SetAsync(server, $"{level}".ToUpperInvariant(), token))).ConfigureAwait(false);
+        }
+
+        // A restart also resets them to those of the command line.
+        Task RestoreAllAsync(CancellationToken token) => Task.WhenAll(
+            TemporaryChanges.SelectRunning(previousLevels.Keys.Select(key => key.Server)).Select(server => RestoreAsync(server, token)));
 
         async Task RestoreAsync(ArangoServer server, CancellationToken token)
         {
@@ -42,7 +50,7 @@ public abstract partial class ArangoTopology
                 return;
             }
 
-            await SetAsync(server, previousLevels[server], token).ConfigureAwait(false);
+            await SetAsync(server, previousLevels[(server, topic)], token).ConfigureAwait(false);
         }
 
         Task<ArangoResponse> SetAsync(ArangoServer server, string value, CancellationToken token) =>

@@ -71,6 +71,31 @@ public sealed class TemporaryChangeTests(SharedCluster shared) : IClassFixture<S
         Assert.Contains("has no log topic 'replicatoin'. The topics are: ", unknown.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Changes_of_one_setting_that_end_in_the_order_of_their_starts_leave_nothing_behind()
+    {
+        var (levels, gracePeriod) = (await GetLevelsAsync(), await GetGracePeriodAsync());
+        TemporaryChange[] changes =
+        [
+            await Cluster.SetLogLevelAsync("replication", ArangoLogLevel.Debug, Cluster.DbServers[0]),
+            await Cluster.SetLogLevelAsync("replication", ArangoLogLevel.Trace, ArangoRole.DbServer),
+            await Cluster.SetLogLevelAsync("replication", ArangoLogLevel.Fatal, Cluster.DbServers[0]),
+            await Cluster.Agency.ConfigureAsync(gracePeriod: TimeSpan.FromSeconds(70)),
+            await Cluster.Agency.ConfigureAsync(gracePeriod: TimeSpan.FromSeconds(80)),
+        ];
+
+        foreach (var change in changes)
+        {
+            await change.UndoAsync();
+        }
+
+        Assert.Equal(levels, await GetLevelsAsync());
+        Assert.Equal(gracePeriod, await GetGracePeriodAsync());
+    }
+
+    private async Task<double> GetGracePeriodAsync() =>
+        (double)(await Cluster.Agents[0].GetAsync("/_api/agency/config"))["configuration"]!["supervision grace period"]!;
+
     private async Task<IEnumerable<string>> GetLevelsAsync() =>
         (await Task.WhenAll(Cluster.DbServers.Select(s => s.GetAsync("/_admin/log/level")))).Select(levels => levels["replication"]!.ToString());
 }

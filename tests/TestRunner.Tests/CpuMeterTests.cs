@@ -11,9 +11,10 @@ public sealed class CpuMeterTests : IDisposable
     [Fact]
     public async Task The_time_of_an_orphan_counts_and_the_exit_code_is_that_of_the_command()
     {
-        // The system kills the orphan after one second of CPU time, and the command ends once the orphan has been waited for.
+        // The orphan ends after 100 ticks of CPU time, which is one second, and the command once the orphan has been waited for.
+        // A limit would not do: the system enforces it by sampling, which can be ahead of the time that it reports.
         const string Script = """
-            (sh -c 'ulimit -t 1; while :; do :; done' & echo $! > pid)
+            (sh -c 'until read s < /proc/$$/stat; set -- $s; [ $((${14} + ${15})) -ge 100 ]; do :; done' & echo $! > pid)
             while kill -0 "$(cat pid)" 2>/dev/null; do sleep 0.1; done
             exit 3
             """;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Tests.Cluster;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
@@ -32,9 +33,11 @@ public sealed class ClusterQueryTests
             await PostAsync(cluster, $"/_api/document/{name}", """[{"_key":"1"},{"_key":"2"},{"_key":"3"}]""");
         }
 
-        const string Revision = "/_api/collection/b/revision";
-        var last = await PostAsync(cluster, "/_api/document/b", """{"_key":"4"}""");
-        Assert.Equal((string?)last.Body!["_rev"], (string?)(await cluster.GetAsync("coordinator", Revision)).Body!["revision"]);
+        // Each DB server counts within a millisecond on its own, so the last write need not have the highest revision.
+        await PostAsync(cluster, "/_api/document/b", """{"_key":"4"}""");
+        var revisions = (await PostAsync(cluster, "/_api/cursor", """{"query":"FOR d IN b RETURN d._rev"}""")).Body!["result"]!.AsArray();
+        var highest = revisions.Select(static revision => (string)revision!).MaxBy(Ticks.ToNumber);
+        Assert.Equal(highest, (string?)(await cluster.GetAsync("coordinator", "/_api/collection/b/revision")).Body!["revision"]);
         Assert.Equal(4, (int?)(await cluster.GetAsync("coordinator", "/_api/collection/b/figures")).Body!["count"]);
         Assert.NotEqual(await ChecksumAsync(cluster, "a"), await ChecksumAsync(cluster, "b"));
         await cluster.SendAsync(HttpMethod.Delete, "coordinator", "/_api/document/b/4", "");

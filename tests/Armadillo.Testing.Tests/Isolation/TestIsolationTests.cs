@@ -227,6 +227,7 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
 
         Assert.Contains("| line 200 of many", test.Output, StringComparison.Ordinal);
         Assert.Equal(!isExplained, test.Output.Contains("| line 100 of many", StringComparison.Ordinal));
+        await fixture.StopAsync();
     }
 
     [Fact]

@@ -19,7 +19,8 @@ public sealed class StartAdmissionTests : IAsyncLifetime
 
     public StartAdmissionTests()
     {
-        _run = new AssemblyRun(static _ => { }, configure: services => services.AddSingleton(_machine).AddSingleton<TimeProvider>(_time))
+        TimeProvider time = new TimeWithRealTimers(_time);
+        _run = new AssemblyRun(static _ => { }, configure: services => services.AddSingleton(_machine).AddSingleton(time))
         {
             Warn = _warnings.Enqueue,
             GetFreeMemory = () => _machine.Memory - _machine.ServerCount * Gibibyte,
@@ -100,7 +101,7 @@ public sealed class StartAdmissionTests : IAsyncLifetime
         while (_warnings.IsEmpty)
         {
             _time.Advance(TimeSpan.FromSeconds(1));
-            await Task.Yield();
+            await Task.Delay(5);
         }
 
         await second;
@@ -134,6 +135,14 @@ public sealed class StartAdmissionTests : IAsyncLifetime
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
         Assert.Equal(1, _machine.MostServers);
+    }
+
+    /// <summary>A waiting start polls for what has no event, such as a fixture that takes its servers. Its patience is manual.</summary>
+    private sealed class TimeWithRealTimers(ManualTime time) : TimeProvider
+    {
+        public override long TimestampFrequency => time.TimestampFrequency;
+
+        public override long GetTimestamp() => time.GetTimestamp();
     }
 
     private sealed class Machine

@@ -68,6 +68,13 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
     }
 
     /// <inheritdoc/>
+    public async Task<EngineMachine> DescribeMachineAsync()
+    {
+        var connection = await ConnectAsync().ConfigureAwait(false);
+        return new EngineMachine(connection.Address.Endpoint, connection.SeparateMemory, connection.HasNetworkOfThisMachine);
+    }
+
+    /// <inheritdoc/>
     public async Task<string?> GetImageIdAsync(string image)
     {
         try

@@ -34,7 +34,7 @@ internal sealed class EngineConnection(
     internal bool HasStandbyContainers { get; set; }
 
     /// <summary>The host name or address at which published ports can be reached from here.</summary>
-    internal string PublishedHost { get; } = hostAccess?.Host ?? (address.Endpoint.Scheme is "tcp" or "http" or "https" or "ssh" ? address.Endpoint.Host : "127.0.0.1");
+    internal string PublishedHost { get; } = hostAccess?.Host ?? GetHost(address.Endpoint);
 
     /// <summary>The address on which the engine publishes ports, as few as possible. Empty for all addresses.</summary>
     internal string PublishingAddress => hostAccess?.PublishingAddress ?? (PublishedHost == "127.0.0.1" ? PublishedHost : "");
@@ -53,7 +53,17 @@ internal sealed class EngineConnection(
     /// <summary>Whether containers run as processes of this machine and see its files: not in a virtual machine, on another computer or beside the container of these tests.</summary>
     internal bool IsOnThisMachine { get; } = HostPlatform.IsLinux && hostAccess is null && address.Endpoint.Scheme == "unix"
         && version.KernelVersion == File.ReadAllText("/proc/sys/kernel/osrelease").Trim()
-        && version.Platform?.Name?.Contains("Desktop", StringComparison.OrdinalIgnoreCase) != true;
+        && version.Platform?.Name?.Contains("Desktop", StringComparison.OrdinalIgnoreCase) != true
+        && !IsDesktopSystem(information.OperatingSystem);
+
+    /// <summary>The memory of the engine's machine in bytes; null if that is this machine, or the engine does not say.</summary>
+    internal long? SeparateMemory => IsOnThisMachine || hostAccess is not null || information.MemTotal <= 0 ? null : information.MemTotal;
+
+    /// <summary>Whether the engine runs Windows containers.</summary>
+    internal bool RunsWindowsContainers { get; } = string.Equals(information.OSType, "windows", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether the engine has refused a <see cref="ContainerSpec.PreferredOpenFiles"/>.</summary>
+    internal bool RefusesOpenFiles { get; set; }
 
     /// <summary>Whether the host's network of its containers is that of this machine. That of Docker without root is a network of its own.</summary>
     internal bool HasNetworkOfThisMachine => SharesProcesses;
@@ -88,6 +98,22 @@ internal sealed class EngineConnection(
         _hiddenPaths = path is null ? _hiddenPaths : _hiddenPaths.Add(path);
         return path is not null;
     }
+
+    /// <summary>
+    /// Under WSL, these products have the kernel of the tests, but a network of their own (rancher-sandbox/rancher-desktop#7378). Some Linux
+    /// distributions have "Desktop" in their name too.
+    /// </summary>
+    internal static bool IsDesktopSystem(string? operatingSystem) =>
+        operatingSystem?.Contains("Rancher Desktop", StringComparison.OrdinalIgnoreCase) is true
+        || operatingSystem?.Contains("Docker Desktop", StringComparison.OrdinalIgnoreCase) is true;
+
+    /// <summary>For any other host than 127.0.0.1, ports are published on all addresses, which opens the firewall's dialog.</summary>
+    private static string GetHost(Uri endpoint) => endpoint.Scheme switch
+    {
+        "tcp" or "http" or "https" when endpoint.Host == "localhost" => "127.0.0.1",
+        "tcp" or "http" or "https" or "ssh" => endpoint.Host,
+        _ => "127.0.0.1",
+    };
 
     private static bool HasSecurityOption(SystemInfoResponse information, string name) =>
         information.SecurityOptions?.Any(option => option.Split(',').Contains($"name={name}")) == true;

@@ -80,7 +80,23 @@ internal sealed class ImageStore(EngineConnection connection, ContainerOptions o
                 var parameters = new ImagesCreateParameters { FromImage = reference.Name, Tag = reference.Tag, Platform = platform! };
                 await connection.Client.Images.CreateImageAsync(parameters, credentials, progress, cancellationToken).ConfigureAwait(false);
             },
-            (reason, _) => $"The engine at {connection.Address} cannot pull the image '{image}': {reason}. Check its name, log in with '{loginCommand}', or build it there.");
+            (reason, _) => $"The engine at {connection.Address} cannot pull the image '{image}': {reason}. "
+                + (AdviseOnPlatform(reason, image, connection.RunsWindowsContainers)
+                    ?? $"Check its name, log in with '{loginCommand}', or build it there."));
+    }
+
+    /// <summary>Returns what to do if the image exists, but not for the engine's system or processor; otherwise null.</summary>
+    internal static string? AdviseOnPlatform(string reason, string image, bool runsWindowsContainers)
+    {
+        string[] signs = ["no matching manifest", "no match for platform", "no image found in", "cannot be used on this platform"];
+        if (!signs.Any(sign => reason.Contains(sign, StringComparison.OrdinalIgnoreCase)))
+        {
+            return null;
+        }
+
+        return runsWindowsContainers
+            ? "The engine runs Windows containers. Switch it to Linux containers, or install the server."
+            : $"The image has no build for the engine's processor. To emulate one, first run: docker pull --platform linux/amd64 {image}";
     }
 
     private async Task LoadAsync(string image, string file, Action<string> report)

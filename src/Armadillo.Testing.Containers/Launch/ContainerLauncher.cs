@@ -41,7 +41,7 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
     {
         try
         {
-            return await LaunchCoreAsync(launch, cancellationToken)
+            return await LaunchWithPreferredLimitsAsync(launch, cancellationToken)
                 .WaitAsync(EngineTimeout, Deadline.GetClock(time), CancellationToken.None).ConfigureAwait(false);
         }
         catch (TimeoutException)
@@ -50,9 +50,29 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
         }
     }
 
-    private async Task<IServerProcess> LaunchCoreAsync(ProcessLaunch launch, CancellationToken cancellationToken)
+    /// <summary>An engine without the privilege to raise its own hard limit refuses a higher one only when the container starts.</summary>
+    private async Task<IServerProcess> LaunchWithPreferredLimitsAsync(ProcessLaunch launch, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(launch);
+        if (launch is { Limits.OpenFiles: null, Container.Spec.PreferredOpenFiles: { } preferred } && !connection.RefusesOpenFiles)
+        {
+            try
+            {
+                var raised = launch with { Limits = launch.Limits with { OpenFiles = preferred } };
+                return await LaunchCoreAsync(raised, cancellationToken).ConfigureAwait(false);
+            }
+            catch (ProcessLaunchException e) when (e.InnerException is { } cause
+                && EngineError.Describe(cause).Contains("rlimit", StringComparison.OrdinalIgnoreCase))
+            {
+                connection.RefusesOpenFiles = true;
+            }
+        }
+
+        return await LaunchCoreAsync(launch, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<IServerProcess> LaunchCoreAsync(ProcessLaunch launch, CancellationToken cancellationToken)
+    {
         ObjectDisposedException.ThrowIf(_disposed, this);
         cancellationToken.ThrowIfCancellationRequested();
         var network = ResolveNetwork(launch);
@@ -211,13 +231,11 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
     /// <summary>Forwards the planned ports to the ports that the engine has published.</summary>
     private async Task StartRelaysAsync(ProcessLaunch launch, string publishingContainerId, List<PortRelay> relays)
     {
-        var publishedPorts = (await Containers.InspectContainerAsync(publishingContainerId).ConfigureAwait(false)).NetworkSettings?.Ports;
-        foreach (var port in launch.Container!.Ports.Where(port => !port.IsUdp))
+        var ports = await PublishedPorts.WaitAsync(() => Containers.InspectContainerAsync(publishingContainerId), launch, time)
+            .ConfigureAwait(false);
+        foreach (var (planned, published) in ports)
         {
-            var bindings = publishedPorts?.TryGetValue(ContainerParameters.ToEnginePort(port), out var portBindings) == true ? portBindings : null;
-            relays.Add(bindings is [var binding, ..]
-                ? PortRelay.Create(port.HostPort, connection.PublishedHost, int.Parse(binding.HostPort!, CultureInfo.InvariantCulture))
-                : throw LaunchErrors.Create(launch, "the engine has not published its port. A server that joins a running topology needs ContainerNetwork.Topology here."));
+            relays.Add(PortRelay.Create(planned, connection.PublishedHost, published));
         }
     }
 }

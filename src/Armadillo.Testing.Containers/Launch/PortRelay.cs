@@ -31,6 +31,8 @@ internal sealed class PortRelay(int port, Func<CancellationToken, Task<Socket>> 
         using var _ = caller;
         try
         {
+            // Otherwise the end of a large response waits for a delayed acknowledgement.
+            caller.NoDelay = true;
             using var server = await connect(cancellationToken).ConfigureAwait(false);
             Task[] copies = [CopyAsync(caller, server, cancellationToken), CopyAsync(server, caller, cancellationToken)];
 

@@ -173,7 +173,12 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
         }
         catch (Exception e) when (EngineError.IsEngineError(e))
         {
-            throw new ProcessLaunchException($"The engine did not create a network for topology '{topology}': {EngineError.Describe(e)}.", e);
+            var reason = EngineError.Describe(e);
+            var hint = reason.Contains("address pool", StringComparison.OrdinalIgnoreCase)
+                ? " Docker has addresses for about 30 networks, and each such topology takes one. Delete unused ones with "
+                    + "'docker network prune', run fewer test projects at once, or widen default-address-pools in its daemon.json."
+                : "";
+            throw new ProcessLaunchException($"The engine did not create a network for topology '{topology}': {reason}.{hint}", e);
         }
     }
 }

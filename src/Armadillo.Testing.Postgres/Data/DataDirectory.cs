@@ -35,8 +35,9 @@ internal sealed class DataDirectory(
     /// <summary>Whether the data contains the result of the migrations.</summary>
     public bool IsMigrated { get; private set; }
 
-    /// <summary>Whether the result of the migrations can be kept.</summary>
-    public bool CanStore => _migratedKey is not null;
+    /// <summary>Returns whether the result of the migrations can be kept. The data of a remote container is on another machine.</summary>
+    public bool CanStore(InstanceDirectories directories) =>
+        _migratedKey is not null && File.Exists(Path.Combine(directories.Data, "PG_VERSION"));
 
     /// <summary>Fills the empty data directory of an instance.</summary>
     /// <returns>The password of the superuser.</returns>
@@ -62,11 +63,9 @@ internal sealed class DataDirectory(
     /// <summary>Prepares a copy for the next start with the same data, which is then faster.</summary>
     public Task PrepareNextCopyAsync() => _migratedKey is null ? Task.CompletedTask : _cache.PrepareNextCopyAsync(_migratedKey);
 
-    /// <summary>Keeps the result of the migrations. The server must have stopped. Does nothing when the data is on another machine, as for a remote container.</summary>
+    /// <summary>Keeps the result of the migrations. The server must have stopped.</summary>
     public Task StoreAsync(InstanceDirectories directories, string password, CancellationToken cancellationToken) =>
-        _migratedKey is not null && File.Exists(Path.Combine(directories.Data, "PG_VERSION"))
-            ? StoreAsync(_migratedKey, directories, password, cancellationToken)
-            : Task.CompletedTask;
+        StoreAsync(_migratedKey!, directories, password, cancellationToken);
 
     private async Task<string> InitializeAsync(PostgresInstallation programs, InstanceDirectories directories, CancellationToken cancellationToken)
     {

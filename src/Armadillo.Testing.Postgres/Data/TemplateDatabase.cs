@@ -33,7 +33,7 @@ internal static class TemplateDatabase
         var grantedRoles = applicationUser is null ? "rolname !~ '^pg_'" : "false";
         var grantRoles = RoleMemberships.BuildStatement(access, grantedRoles, plan.InheritsRoles, isExistingServer: false);
         await CompleteAsync(access, grantRoles, "file_copy", cancellationToken).ConfigureAwait(false);
-        if (!data.CanStore)
+        if (!data.CanStore(server.Directories))
         {
             return;
         }

@@ -223,9 +223,9 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
         IEnumerable<PostgresReplica> replicas, Func<Instance, ReplicaStatus, bool> isExcused, TimeSpan timeout, CancellationToken token) =>
         ReplayWait.RunAsync(Topology, SuperuserClient, [.. replicas.Select(replica => replica.Client)], isExcused, timeout, token);
 
-    /// <summary>Returns a database with the addresses that other instances use.</summary>
+    /// <summary>Returns a database with the addresses that processes of the topology use.</summary>
     internal PostgresDatabase GetForPeers(PostgresDatabase database) =>
-        database.WithPorts(Instance.Plan.PeerEndpoint!.Port, PgBouncer?.Plan.PeerEndpoint?.Port);
+        database.WithPorts(Instance.Plan.Allocation.PeerPort, PgBouncer?.Plan.Allocation.PeerPort);
 
     /// <summary>Returns a database for a test. One that has the application to itself looks at its database.</summary>
     internal async Task<TestDatabase> TakeDatabaseAsync(CancellationToken cancellationToken)

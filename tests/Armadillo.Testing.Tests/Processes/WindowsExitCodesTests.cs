@@ -15,7 +15,7 @@ public sealed class WindowsExitCodesTests
     {
         var exit = new ProcessExit(code, null, CoreDumped: false, default);
 
-        Assert.Equal((text, meaning), (exit.ToString(), CrashHints.Explain(exit, [])));
+        Assert.Equal((text, meaning), (exit.ToString(), CrashHints.Explain(exit, [], isInUnlimitedContainer: false)));
     }
 
     [Theory]

@@ -273,6 +273,8 @@ internal sealed class PoolSimulation
 
         public long RequiredMemory => 1;
 
+        public Hints.TimeLoss? FindEngineShortage(int startCount) => null;
+
         public string? CopyObstacle => null;
 
         public void BeginLease()

@@ -121,7 +121,7 @@ public abstract class Condition
     private static async ValueTask<(bool IsMet, string Detail)> ConnectAsync(ConditionContext context, CancellationToken cancellationToken)
     {
         var endpoint = context.Target.Endpoint ?? throw new InvalidOperationException($"{context.Target.Name} has no port to connect to.");
-        using var client = new TcpClient();
+        using var client = new TcpClient { NoDelay = true };
         await client.ConnectAsync(endpoint.Host, endpoint.Port, cancellationToken).ConfigureAwait(false);
         return await context.Target.HasAcceptedAsync(client.Client, cancellationToken).ConfigureAwait(false)
             ? (true, string.Create(CultureInfo.InvariantCulture, $"connected to {endpoint.Host}:{endpoint.Port}"))

@@ -40,7 +40,7 @@ internal static class ContainerPlanner
 
                 // A link recognizes the instance that opens a connection only when it may read the file descriptors of its process.
                 RunsAsHostUser = needsDirectory
-                    || (instances.Count > 1 && !ReferenceEquals(plan.Allocation.PeerPorts, plan.Allocation.Ports)),
+                    || (instances.Count > 1 && plan.Allocation.HasPeerLinks),
                 WorkingDirectory = needsDirectory ? plan.WorkingDirectory : plan.Spec.WorkingDirectory,
 
                 PeersByPort = instances.Where(other => other.Name != plan.Spec.Name)

@@ -58,15 +58,19 @@ public sealed record InstancePlan
 
     /// <summary>
     /// The address at which other instances reach the instance; the same as <see cref="Endpoint"/> without link faults,
-    /// <see langword="null"/> without ports.
+    /// <see langword="null"/> without ports. Among containers that are not on this machine's network, it is always <see cref="Endpoint"/>.
     /// </summary>
-    public Uri? PeerEndpoint => Upstream?.GetEndpoint(Allocation.PeerPort) ?? CreateEndpoint(static allocation => allocation.PeerPort);
+    public Uri? PeerEndpoint => Upstream?.GetEndpoint(Allocation.PeerPort)
+        ?? CreateEndpoint(static allocation => allocation.HasDirectPeers ? allocation.Port : allocation.PeerPort);
 
     /// <summary>
     /// The address at which tests reach the instance; the same as <see cref="Endpoint"/> without link faults, null without ports.
     /// </summary>
     public Uri? ClientEndpoint => Upstream?.GetEndpoint(Allocation.ClientPort)
         ?? CreateEndpoint(static allocation => allocation.ClientPort);
+
+    /// <summary>The address at which processes reach a launched instance.</summary>
+    internal Uri? PeerLinkEndpoint => CreateEndpoint(static allocation => allocation.PeerPort);
 
     /// <summary>The working directory of the process.</summary>
     public string WorkingDirectory => Spec.WorkingDirectory ?? Allocation.Directories.Root;

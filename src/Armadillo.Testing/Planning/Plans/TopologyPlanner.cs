@@ -183,6 +183,8 @@ internal sealed class TopologyPlanner(
         {
             Answers = await callbacks.RunAsync($"The question to the program of '{instance.Name}'", token => programAnswers.AskAsync(instance, context.Self, token)).ConfigureAwait(false),
         };
+        var linkedContext = context;
+        context = SharedNetwork.GetView(linkedContext);
         if (!isRunning && instance.Prepare is { } prepare)
         {
             var imageId = instance.Container is { } container ? await services.GetRequiredService<IContainerEngine>().GetImageIdAsync(container.Image).ConfigureAwait(false) : null;
@@ -193,7 +195,7 @@ internal sealed class TopologyPlanner(
         var plan = new InstancePlan
         {
             Spec = instance,
-            Allocation = context.Self,
+            Allocation = linkedContext.Self,
             HeldLease = await AcquireLeaseAsync(instance, context, callbacks).ConfigureAwait(false),
             Program = instance is { IsLaunched: true, Container: null } ? programs[instance.Program] : instance.Program,
             Arguments = await callbacks.RunAsync($"Arguments of '{instance.Name}'", () => instance.Arguments(context).ToList()).ConfigureAwait(false),
@@ -205,20 +207,22 @@ internal sealed class TopologyPlanner(
                 .ConfigureAwait(false);
         }
 
-        plan = plan with { Access = await DescribeAccessAsync(plan.Endpoint, context.Self.Ports).ConfigureAwait(false) };
+        var self = linkedContext.Self;
+        plan = plan with { Access = await DescribeAccessAsync(plan.Endpoint, self.Ports, context).ConfigureAwait(false) };
         var peerAccess = plan.Access;
-        if (!ReferenceEquals(context.Self.ClientPorts, context.Self.Ports))
+        if (!ReferenceEquals(self.ClientPorts, self.Ports))
         {
-            peerAccess = await DescribeAccessAsync(plan.PeerEndpoint, context.Self.PeerPorts).ConfigureAwait(false);
-            var clientAccess = await DescribeAccessAsync(plan.ClientEndpoint, context.Self.ClientPorts).ConfigureAwait(false);
+            peerAccess = await DescribeAccessAsync(plan.PeerLinkEndpoint, self.PeerPorts, linkedContext).ConfigureAwait(false);
+            var clientAccess = await DescribeAccessAsync(plan.ClientEndpoint, self.ClientPorts, context).ConfigureAwait(false);
             plan = plan with { Access = clientAccess, DirectAccess = plan.Access };
         }
 
-        plan = plan with { Allocation = context.Self with { Access = peerAccess } };
+        plan = plan with { Allocation = self with { Access = peerAccess, DirectAccess = plan.DirectAccess } };
         return ContainerPlanner.AddContainer(plan, context.Instances, context.Directory);
 
-        Task<IReadOnlyDictionary<string, string>> DescribeAccessAsync(Uri? endpoint, IReadOnlyList<KeyValuePair<string, int>> ports) =>
-            callbacks.RunAsync($"Access of '{instance.Name}'", () => ServerAccess.Describe(plan, endpoint, ports, context));
+        Task<IReadOnlyDictionary<string, string>> DescribeAccessAsync(
+            Uri? endpoint, IReadOnlyList<KeyValuePair<string, int>> ports, PlanContext view) =>
+            callbacks.RunAsync($"Access of '{instance.Name}'", () => ServerAccess.Describe(plan, endpoint, ports, view));
     }
 
     /// <summary>Starts them in parallel, each after those that it depends on.</summary>

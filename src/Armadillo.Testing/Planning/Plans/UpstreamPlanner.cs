@@ -12,7 +12,7 @@ internal static class UpstreamPlanner
         var leased = context.Self;
         KeyValuePair<string, int>[] ports = [new(leased.Ports[0].Key, endpoint.Port)];
         var values = ServerAccess.Describe(plan, endpoint, ports, context);
-        var hasLinks = !ReferenceEquals(leased.PeerPorts, leased.Ports);
+        var hasLinks = leased.HasPeerLinks;
         var obstacle = hasLinks ? plan.CallbackServer?.LinkObstacle : $"its topology does not have {nameof(TopologySpec.AllowLinkFaults)}";
         var upstream = await Upstream.CreateAsync(endpoint, values, obstacle, cancellationToken).ConfigureAwait(false);
         var isLinked = upstream.Obstacle is null;

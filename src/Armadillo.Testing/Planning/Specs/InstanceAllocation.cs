@@ -59,6 +59,18 @@ public sealed record InstanceAllocation
     /// <summary>Whether tests reach its first port through a link.</summary>
     internal bool HasClientLink => Ports.Count > 0 && ClientPort != Port;
 
+    /// <summary>The values of <see cref="Access"/> with its direct ports.</summary>
+    internal IReadOnlyDictionary<string, string> DirectAccess { get => field ?? Access; init; }
+
+    /// <summary>Whether the test process forwards its <see cref="PeerPorts"/>.</summary>
+    internal bool HasPeerLinks => !ReferenceEquals(PeerPorts, Ports);
+
+    /// <summary>Whether its container shares a network with others, from which the links cannot be reached.</summary>
+    internal bool IsInSharedNetwork { get; init; }
+
+    /// <summary>Whether it belongs with other containers of that network, so that it advertises its direct ports.</summary>
+    internal bool HasDirectPeers { get; init; }
+
     /// <summary>Its position among the instances of its role, from 1.</summary>
     internal int Index { get; init; } = 1;
 

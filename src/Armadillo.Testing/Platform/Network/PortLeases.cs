@@ -87,8 +87,32 @@ internal sealed class PortLeases(PortRange range)
         return null;
     }
 
-    private static bool IsFree(int port, bool mayBePrivileged) =>
-        CanBind(IPAddress.Any, port, mayBePrivileged) && (!Socket.OSSupportsIPv6 || CanBind(IPAddress.IPv6Any, port, mayBePrivileged));
+    private static bool IsFree(int port, bool mayBePrivileged)
+    {
+        if (HostPlatform.IsLinux)
+        {
+            return CanBind(IPAddress.Any, IPAddress.IPv6Any, port, mayBePrivileged);
+        }
+
+        // To listen on all addresses would open the firewall's dialog. Here, a loopback address can be bound beside such a listener.
+        return CanBind(IPAddress.Loopback, IPAddress.IPv6Loopback, port, mayBePrivileged) && !HasListener(port);
+    }
+
+    private static bool HasListener(int port)
+    {
+        try
+        {
+            return IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == port);
+        }
+        catch (NetworkInformationException)
+        {
+            // The start of the server still notices a conflict.
+            return false;
+        }
+    }
+
+    private static bool CanBind(IPAddress version4, IPAddress version6, int port, bool mayBePrivileged) =>
+        CanBind(version4, port, mayBePrivileged) && (!Socket.OSSupportsIPv6 || CanBind(version6, port, mayBePrivileged));
 
     private static bool CanBind(IPAddress address, int port, bool mayBePrivileged)
     {
@@ -107,7 +131,8 @@ internal sealed class PortLeases(PortRange range)
         catch (SocketException e)
         {
             // A machine without IPv6 addresses refuses the family, which says nothing about the port.
-            return e.SocketErrorCode == SocketError.AddressNotAvailable || (mayBePrivileged && e.SocketErrorCode == SocketError.AccessDenied && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().All(listener => listener.Port != port));
+            return e.SocketErrorCode == SocketError.AddressNotAvailable
+                || (mayBePrivileged && e.SocketErrorCode == SocketError.AccessDenied && !HasListener(port));
         }
     }
 }

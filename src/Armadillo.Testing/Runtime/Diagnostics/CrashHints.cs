@@ -9,9 +9,14 @@ namespace Armadillo.Testing.Diagnostics;
 /// <summary>What an exit means for any program, and what to look at first.</summary>
 internal static partial class CrashHints
 {
-    internal static string? Explain(ProcessExit exit, IReadOnlyList<FailureMessage> causes) => exit switch
+    private const string EngineMemoryAdvice =
+        "give the engine more memory (Docker Desktop: Settings > Resources, or .wslconfig with WSL 2), or run fewer servers at once: "
+        + $"lower Tests:{nameof(TestOptions.PoolSize)}, or raise Tests:{nameof(TestOptions.ReservedMemoryPerInstance)}.";
+
+    internal static string? Explain(ProcessExit exit, IReadOnlyList<FailureMessage> causes, bool isInUnlimitedContainer) => exit switch
     {
         { Signal.Number: 6 } when causes is [.., { Kind: FailureMessage.DotnetException }] => "aborted by the .NET runtime",
+        { IsOutOfMemory: true } when isInUnlimitedContainer => "the container engine's machine ran out of memory",
         { IsOutOfMemory: true } => "the container reached its memory limit",
         { Signal.Number: 9 } => "killed from outside, or by the kernel when memory ran out",
         { Signal.Number: 6 } when causes is [.., { Kind: "fatal" }] => "aborted by itself",
@@ -43,7 +48,15 @@ internal static partial class CrashHints
 
         if (report.Exit.IsOutOfMemory)
         {
-            return $"give it more with {nameof(ContainerSpec)}.{nameof(ContainerSpec.MemoryBytes)}, or let it use less.";
+            return report.IsInUnlimitedContainer
+                ? EngineMemoryAdvice
+                : $"give it more with {nameof(ContainerSpec)}.{nameof(ContainerSpec.MemoryBytes)}, or let it use less.";
+        }
+
+        // An engine does not always learn that its machine's kernel was the killer.
+        if (report.Exit.Signal == ProcessSignal.Kill && report.IsInUnlimitedContainer && !HostPlatform.IsLinux)
+        {
+            return $"if nobody killed it, {EngineMemoryAdvice}";
         }
 
         if (report.Exit.Signal == ProcessSignal.Kill && !HostPlatform.IsWindows)

@@ -99,6 +99,9 @@ public sealed record CrashReport
     /// <summary>Whether a failure point has killed the process, so that there is no cause to look for.</summary>
     internal bool WasInjected { get; init; }
 
+    /// <summary>Whether the server ran in a container that only the memory of the engine's machine limits.</summary>
+    internal bool IsInUnlimitedContainer { get; init; }
+
     /// <summary>The crash in one line: instance, exit, uptime.</summary>
     public string Summary => string.Create(
         CultureInfo.InvariantCulture,

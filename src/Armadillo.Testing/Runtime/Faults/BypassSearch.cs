@@ -1,5 +1,6 @@
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Plans;
 
 namespace Armadillo.Testing.Faults;
 

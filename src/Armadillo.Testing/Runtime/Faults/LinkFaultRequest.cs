@@ -21,6 +21,9 @@ internal sealed record LinkFaultRequest(
     /// <inheritdoc cref="LinkFault.ResetsOpenConnections"/>
     public bool ResetsOpenConnections { get; init; }
 
+    /// <summary>Whether it moves the address of a server. That is known before the <see cref="Successor"/>.</summary>
+    public bool IsFailover { get; init; }
+
     /// <inheritdoc cref="LinkFault.Successor"/>
     public LinkTarget? Successor { get; init; }
 

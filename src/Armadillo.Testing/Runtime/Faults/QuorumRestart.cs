@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Instances;
+using Armadillo.Testing.Plans;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.Faults;

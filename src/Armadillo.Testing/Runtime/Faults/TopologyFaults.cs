@@ -159,7 +159,8 @@ internal sealed class TopologyFaults : IFaults
                 $"Only the reset undoes a failover of {server.Name}. Use a fixture without TestsShareData for this test.");
         }
 
-        var request = LinkFaultRequest.Of(server.Connections, "failover", detail: null, static () => throw new UnreachableException());
+        var request = LinkFaultRequest.Of(server.Connections, "failover", detail: null, static () => throw new UnreachableException())
+            with { IsFailover = true };
         var links = GetLinks(request);
         var address = GetFirstPort(links, server);
         if (links.Faults.FirstOrDefault(fault => fault.Moves(address)) is { } earlier)
@@ -283,6 +284,7 @@ internal sealed class TopologyFaults : IFaults
         var links = _links ?? throw new InvalidOperationException(
             $"The instances of topology '{_host.Spec.Name}' are reached directly. Put [AllowLinkFaults] on the class of the fixture, "
             + "or set the property AllowLinkFaults of its spec to true, so that their connections can be disturbed.");
+        SharedNetworkFaults.SkipIfUnreachable(_host, request);
         if (!TopologyLinks.CanIdentifyCallers && request.Scope.Routes.Any(route => route.From is { IsInstance: true }))
         {
             throw new TestSkippedException(

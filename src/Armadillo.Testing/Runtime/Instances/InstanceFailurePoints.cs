@@ -107,6 +107,7 @@ internal sealed class InstanceFailurePoints : IRequestTarget
 
     public LinkTarget GetLink()
     {
+        _parts.Host.SkipIfClientsAreUnseen(_parts.Instance, "A failure point");
         _parts.Host.OpenClientLink(_parts.Instance);
         var links = FindLinksOfTests();
         if (links is null or [{ IsObserved: false }, ..])

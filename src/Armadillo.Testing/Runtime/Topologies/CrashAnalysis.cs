@@ -57,6 +57,7 @@ internal static class CrashAnalysis
         var wantsStacks = !isExpected && parts.Services.CrashOptions.StackTimeout > TimeSpan.Zero && causes is not [.., { Kind: FailureMessage.DotnetException }];
         var (core, stacks) = await ReadStacksAsync(parts, instance, exit, exit.Time - uptime - LaunchMargin, wantsStacks).ConfigureAwait(false);
         var injectedCrash = instance.Parts.Run?.InjectedCrash is { } cause ? secrets.Apply(cause) : null;
+        var isInUnlimitedContainer = spec.Container is { MemoryBytes: null };
         return new CrashReport
         {
             Secrets = secrets,
@@ -67,7 +68,9 @@ internal static class CrashAnalysis
             Process = instance.LastProcess ?? spec.External?.Process ?? default,
             Exit = exit,
             Meaning = injectedCrash ?? await meaning.ConfigureAwait(false)
-                ?? await DescribeBackgroundProcessAsync(instance, exit).ConfigureAwait(false) ?? CrashHints.Explain(exit, causes),
+                ?? await DescribeBackgroundProcessAsync(instance, exit).ConfigureAwait(false)
+                ?? CrashHints.Explain(exit, causes, isInUnlimitedContainer),
+            IsInUnlimitedContainer = isInUnlimitedContainer,
             WasInjected = injectedCrash is not null,
             Uptime = uptime,
             CommandLine = secrets.Apply(instance.Plan.CommandLine),

@@ -49,6 +49,7 @@ internal sealed class TopologyParts : IDisposable
             Disks = Disks,
             RequestPoints = new RequestFailurePoints(() => AnyLinks),
             OpenClientLink = ClientLinks.Open,
+            SkipIfClientsAreUnseen = SkipIfClientsAreUnseen,
             GetContainerLauncher = () => Containers.Launcher,
             SetInstanceDown = (name, isDown) => AnyLinks?.SetInstanceDown(name, isDown),
             IsContinued = plan.IsContinued,
@@ -125,6 +126,14 @@ internal sealed class TopologyParts : IDisposable
 
     /// <summary>Which server runs, for reports.</summary>
     public string ServerDescription => Plan.Spec.ServerDescription ?? string.Join(", ", Plan.Instances.Select(Describe).Distinct(StringComparer.Ordinal));
+
+    /// <inheritdoc cref="InstanceHost.SkipIfClientsAreUnseen"/>
+    public void SkipIfClientsAreUnseen(Instance server, string subject) =>
+        SharedNetwork.SkipIfClientsAreUnseen(Plan.Spec, Instances.Select(instance => instance.Plan), server.Plan, subject);
+
+    /// <summary>Returns whether containers or drivers are known to reach a server without passing its links.</summary>
+    public bool IsReachedDirectly(Instance server) => SharedNetwork.IsAdvertisedToTests(server.Plan)
+        || SharedNetwork.FindDirectCallers(Plan.Spec, Instances.Select(instance => instance.Plan), server.Plan).Count > 0;
 
     public LinkEndpoint AsLinkEndpoint(Instance instance)
     {

@@ -31,12 +31,14 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
         return recorder.ToRecording(topology.Parts.Secrets, functions);
     }
 
-    private static List<LinkTarget> ListTargets(TopologyLinks links, Instance server)
+    private List<LinkTarget> ListTargets(TopologyLinks links, Instance server)
     {
         if (server.Plan.Upstream?.Obstacle is { } obstacle)
         {
             throw new InvalidOperationException($"The requests to {server.Name} cannot be recorded, because {obstacle}.");
         }
+
+        topology.Parts.SkipIfClientsAreUnseen(server, "A recording");
 
         // A kit's server may have further ports for other uses.
         var targets = links.Callers.Endpoints.Where(endpoint => endpoint.Name == server.Name).SelectMany(endpoint => endpoint.Targets)

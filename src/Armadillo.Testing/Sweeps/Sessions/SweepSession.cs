@@ -108,6 +108,11 @@ internal sealed class SweepSession : IAsyncDisposable
                 throw new InvalidOperationException(
                     $"The connections of topology '{topology.Name}' are not observed. {host.AdviceOnObserving}");
             }
+
+            foreach (var server in topology.Instances)
+            {
+                topology.Parts.SkipIfClientsAreUnseen(server, "A sweep");
+            }
         }
 
         var links = host.Servers.CreateLinkGroup();

@@ -10,6 +10,7 @@ internal sealed class FixtureServer
 
     private readonly Topology _topology;
     private readonly List<Instance> _instances;
+    private bool? _isReachedDirectly;
 
     private FixtureServer(Topology topology, List<Instance> instances)
     {
@@ -31,9 +32,13 @@ internal sealed class FixtureServer
 
     /// <summary>Whether any client has used a link to the server. Also true without links, because nothing is known then.</summary>
     public bool MayHaveHadClients => !_instances.Exists(instance => instance.Plan.Allocation.HasClientLink)
-        || _instances.Exists(instance => _topology.Parts.AnyLinks?.WasUsed(instance.Name) ?? true);
+        || _instances.Exists(instance => _topology.Parts.AnyLinks?.WasUsed(instance.Name) ?? true)
+        || IsReachedDirectly;
 
-    public bool WasUsedByInstances => _instances.Exists(instance => _topology.Parts.Links?.WasUsedByInstances(instance.Name) is true);
+    public bool WasUsedByInstances =>
+        _instances.Exists(instance => _topology.Parts.Links?.WasUsedByInstances(instance.Name) is true) || IsReachedDirectly;
+
+    private bool IsReachedDirectly => _isReachedDirectly ??= _instances.Exists(_topology.Parts.IsReachedDirectly);
 
     /// <summary>Returns the servers of a topology that offer a connection string.</summary>
     public static List<FixtureServer> List(Topology topology) =>

@@ -29,6 +29,13 @@ internal sealed record TimeLoss(string Cause, string? Remedy)
         "there was no memory for another topology",
         $"If its servers need less, lower Tests:{nameof(TestOptions.ReservedMemoryPerInstance)}.");
 
+    public static TimeLoss NoEngineMemory { get; } = new(
+        "the container engine had no memory for another topology",
+        $"Give the engine more memory, or if the servers need less, lower Tests:{nameof(TestOptions.ReservedMemoryPerInstance)}.");
+
+    public static TimeLoss NoNetwork { get; } = new(
+        "the container engine had no network for another topology", "Let more classes share a fixture.");
+
     public static TimeLoss ExclusiveTests { get; } = new(
         "some of them need the shared data to themselves", "Give those a fixture without TestsShareData.");
 

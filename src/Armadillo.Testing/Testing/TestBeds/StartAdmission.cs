@@ -5,8 +5,8 @@ using Armadillo.Testing.Hints;
 namespace Armadillo.Testing.TestBeds;
 
 /// <summary>
-/// Makes each start of a run wait while its estimated memory is not free. When no other servers of the run are going to stop, one start at
-/// a time goes on with a warning.
+/// Makes each start of a run wait while its estimated memory, or a network of the container engine, is not free. When no other servers of
+/// the run are going to stop, one start at a time goes on with a warning.
 /// </summary>
 /// <param name="time">Measures the waits.</param>
 /// <param name="getFreeMemory">Returns the free memory in bytes.</param>
@@ -33,14 +33,18 @@ internal sealed class StartAdmission(TimeProvider time, Func<long> getFreeMemory
     private Activity _activity;
     private long _activityTimestamp;
 
+    public ResourceLedger Ledger { get; } = new();
+
     /// <summary>Waits until a start may begin. Dispose the result when the start has ended.</summary>
     public async Task<IDisposable> AdmitAsync(TestBed testBed, CancellationToken cancellationToken)
     {
         var begin = time.GetTimestamp();
+        var cause = TimeLoss.NoMemory;
         try
         {
-            while (!TryAdmit(testBed))
+            while (AdmitOrFindShortage(testBed) is { } shortage)
             {
+                cause = shortage;
                 var hasFreed = await tryFreeMemoryAsync().ConfigureAwait(false);
                 if (!hasFreed && !await WaitOrForceAsync(testBed, cancellationToken).ConfigureAwait(false))
                 {
@@ -52,7 +56,7 @@ internal sealed class StartAdmission(TimeProvider time, Func<long> getFreeMemory
         {
             if (StopWaiting(testBed))
             {
-                testBed.Summary?.AddWait(testBed.FixtureName, TimeLoss.NoMemory, -testBed.Order, time.GetElapsedTime(begin));
+                testBed.Summary?.AddWait(testBed.FixtureName, cause, -testBed.Order, time.GetElapsedTime(begin));
             }
         }
 
@@ -66,25 +70,53 @@ internal sealed class StartAdmission(TimeProvider time, Func<long> getFreeMemory
         return CreatePermit(testBed);
     }
 
-    public void NoteStarted(TestBed testBed) => Change(() => _running.Add(testBed));
+    public void NoteStarted(TestBed testBed) => Change(() =>
+    {
+        _running.Add(testBed);
+        Ledger.Add(testBed, testBed.Needs);
+    });
 
-    public void NoteStopped(TestBed testBed) => Change(() => _running.Remove(testBed));
+    public void NoteStopped(TestBed testBed) => Change(() =>
+    {
+        _running.Remove(testBed);
+        Ledger.Remove(testBed);
+    });
 
     private static TaskCompletionSource CreateSource() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private Disposal CreatePermit(TestBed testBed) => new(() => Change(() => _starting.Remove(testBed)));
 
-    private bool TryAdmit(TestBed testBed)
+    private static string DescribeShortage(TimeLoss shortage, ResourceNeeds needs)
+    {
+        if (shortage == TimeLoss.NoNetwork)
+        {
+            return $"this run has {ResourceLedger.MaxNetworks} of the container engine's networks";
+        }
+
+        var (bytes, place) = shortage == TimeLoss.NoMemory ? (needs.HostMemory, "") : (needs.EngineMemory, " in the container engine");
+        return string.Create(CultureInfo.InvariantCulture, $"the estimated {bytes >> 20} MiB of memory are not free{place}");
+    }
+
+    /// <returns>What the start lacks; null when it has been admitted.</returns>
+    private TimeLoss? AdmitOrFindShortage(TestBed testBed)
     {
         lock (_lock)
         {
+            if (_starting.Contains(testBed))
+            {
+                return null;
+            }
+
             var needed = _starting.Append(testBed).Sum(other => (double)other.RequiredMemory);
-            if (testBed.RequiredMemory == 0 || getFreeMemory() >= needed)
+            var shortage = testBed.RequiredMemory > 0 && getFreeMemory() < needed
+                ? TimeLoss.NoMemory
+                : Ledger.FindEngineShortage([.. _starting.Except(_running).Append(testBed).Select(other => other.Needs)]);
+            if (shortage is null)
             {
                 _starting.Add(testBed);
             }
 
-            return _starting.Contains(testBed);
+            return shortage;
         }
     }
 
@@ -93,9 +125,11 @@ internal sealed class StartAdmission(TimeProvider time, Func<long> getFreeMemory
     {
         Task changed;
         string? obstacle;
+        TimeLoss? shortage;
         lock (_lock)
         {
-            if (TryAdmit(testBed))
+            shortage = AdmitOrFindShortage(testBed);
+            if (shortage is null)
             {
                 return false;
             }
@@ -116,10 +150,9 @@ internal sealed class StartAdmission(TimeProvider time, Func<long> getFreeMemory
 
         if (obstacle is not null)
         {
-            testBed.WarnOnce?.Invoke(string.Create(
-                CultureInfo.InvariantCulture,
-                $"[{testBed.FixtureName}] warning: its servers start although the estimated {testBed.RequiredMemory >> 20} MiB of memory "
-                + $"are not free, because {obstacle}. {TimeLoss.NoMemory.Remedy}"));
+            testBed.WarnOnce?.Invoke(
+                $"[{testBed.FixtureName}] warning: its servers start although {DescribeShortage(shortage, testBed.Needs)}, "
+                + $"because {obstacle}. {shortage.Remedy}");
             return false;
         }
 

@@ -31,7 +31,6 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     private volatile TimeLoss _causeOfTurns = TimeLoss.OneFixture;
     private bool _isCopy;
     private int _testCount;
-    private double _memoryShares;
 
     /// <summary>Whether a test has failed with the pending crash, so that the fixture need not report the crash again.</summary>
     private bool _isCrashReported;
@@ -73,8 +72,14 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Whether a test or a set-up has the servers, or they are stopping.</summary>
     public bool IsBusy => Access.IsHeld || IsStopping;
 
-    /// <summary>The estimated memory of its servers, in bytes. Known from the beginning of the start.</summary>
-    public long RequiredMemory => (long)(_memoryShares * Options.ReservedMemoryPerInstance);
+    /// <summary>What its servers are estimated to need. Known from the beginning of the start.</summary>
+    public ResourceNeeds Needs { get; private set; } = ResourceNeeds.None;
+
+    /// <summary>The estimated memory of its servers on this machine, in bytes.</summary>
+    public long RequiredMemory => Needs.HostMemory;
+
+    /// <summary>Returns what the container engine lacks for a number of further topologies like this one; null when it has enough.</summary>
+    public TimeLoss? FindEngineShortage(int startCount) => admission?.Ledger.FindEngineShortage([.. Enumerable.Repeat(Needs, startCount)]);
 
     public TestBedState State => _state switch
     {
@@ -385,7 +390,8 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     {
         var topologySpec = spec.ToTopologySpec();
         var startTimestamp = Stopwatch.GetTimestamp();
-        _memoryShares = KitMemory.CountShares(services, topologySpec);
+        Needs = await ResourceNeeds.EstimateAsync(services, topologySpec, Options.ReservedMemoryPerInstance).WaitAsync(cancellationToken)
+            .ConfigureAwait(false);
         using var permit = admission is null ? null : await admission.AdmitAsync(this, cancellationToken).ConfigureAwait(false);
         try
         {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.Identity;
 
 namespace Armadillo.Testing;
@@ -117,6 +118,13 @@ public sealed record ContainerSpec
 
     /// <summary>The maximum number of processes and threads. Default: the engine's.</summary>
     public int? MaxProcesses { get; init; }
+
+    /// <summary>
+    /// The limit of open files that a kit's server needs. It applies if the engine can grant it and <see cref="ProcessLimits.OpenFiles"/> is
+    /// not set. Default: the engine's limit, which is 1,024 from Docker 29 on.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public long? PreferredOpenFiles { get; init; }
 
     /// <summary>Linux capabilities beyond those that the engine grants to every container, for example <c>NET_ADMIN</c>. Default: none.</summary>
     public IReadOnlyList<string> Capabilities { get; init; } = [];

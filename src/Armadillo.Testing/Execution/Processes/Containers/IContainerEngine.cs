@@ -13,6 +13,10 @@ internal interface IContainerEngine
     /// <summary>Whether containers on the host's network share the network of this machine. Never throws: the start reports a missing engine.</summary>
     Task<bool> IsHostNetworkLocalAsync();
 
+    /// <summary>Returns what the engine's machine offers.</summary>
+    /// <exception cref="ProcessLaunchException">The engine cannot be reached.</exception>
+    Task<EngineMachine> DescribeMachineAsync();
+
     /// <summary>Returns the id of an image, which changes with its content; <see langword="null"/> when the engine does not have it yet.</summary>
     Task<string?> GetImageIdAsync(string image);
 
@@ -26,6 +30,12 @@ internal interface IContainerEngine
     /// <exception cref="ProcessLaunchException">The engine cannot be reached.</exception>
     Task<IContainerLauncher> CreateLauncherAsync(string topology, StandbyContainers? running = null);
 }
+
+/// <summary>The machine on which an engine runs its containers.</summary>
+/// <param name="Address">The address of the engine.</param>
+/// <param name="Memory">Its memory in bytes; null if it is this machine, or the engine does not say.</param>
+/// <param name="HasHostNetwork">Whether containers on its host network share the network of this machine.</param>
+internal sealed record EngineMachine(Uri Address, long? Memory, bool HasHostNetwork);
 
 /// <summary>Starts the containers of one topology. Disposing it deletes them.</summary>
 internal interface IContainerLauncher : IProcessLauncher

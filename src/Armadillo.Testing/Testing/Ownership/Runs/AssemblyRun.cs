@@ -119,7 +119,7 @@ public sealed class AssemblyRun : IAsyncDisposable
     internal Action<string> Warn { get; init; } = ConsoleLine.WriteAlways;
 
     /// <summary>Returns the free memory in bytes.</summary>
-    internal Func<long> GetFreeMemory { get; set; } = static () => AvailableMemory.Read();
+    internal Func<long> GetFreeMemory { get => field ?? Admission.Ledger.GetFreeHostMemory; set; }
 
     internal IServiceProvider Services => _services;
 

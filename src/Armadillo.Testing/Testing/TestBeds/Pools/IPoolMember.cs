@@ -1,3 +1,5 @@
+using Armadillo.Testing.Hints;
+
 namespace Armadillo.Testing.TestBeds;
 
 /// <summary>The facts about one topology from which <see cref="PoolScheduler"/> decides. Reading a fact has no effect.</summary>
@@ -37,6 +39,9 @@ internal interface IPoolMember
 
     /// <summary>Why no equal member can run at the same time; null when one can.</summary>
     string? CopyObstacle { get; }
+
+    /// <summary>Returns what the container engine lacks for a number of equal members; null when it has enough.</summary>
+    TimeLoss? FindEngineShortage(int startCount);
 
     /// <summary>Returns whether another member can take the place of this member, which has not been started.</summary>
     bool IsEqualTo(IPoolMember other);

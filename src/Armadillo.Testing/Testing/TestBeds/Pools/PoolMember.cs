@@ -1,3 +1,4 @@
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.TestBeds;
@@ -32,6 +33,8 @@ internal abstract class PoolMember : IPoolMember
 
     /// <summary>Exclusive members cannot take turns, so each of them gets a topology even on servers that others have started.</summary>
     public string? CopyObstacle => IsExclusive ? CopyConflicts.Find(TestBed.Topology.Plan.Spec) : TestBed.FindCopyObstacle();
+
+    public TimeLoss? FindEngineShortage(int startCount) => TestBed.FindEngineShortage(startCount);
 
     public abstract bool IsEqualTo(IPoolMember other);
 

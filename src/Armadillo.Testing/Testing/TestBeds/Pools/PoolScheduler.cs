@@ -246,7 +246,8 @@ internal sealed class PoolScheduler(int? maxIdle, Func<long> getFreeMemory)
         }
 
         var startCount = occupied.Count(state => !state.IsPrepared) + 1;
-        return getFreeMemory() / startCount < member.RequiredMemory ? TimeLoss.NoMemory : null;
+        var lacksMemory = member.RequiredMemory > 0 && getFreeMemory() / startCount < member.RequiredMemory;
+        return lacksMemory ? TimeLoss.NoMemory : member.FindEngineShortage(startCount);
     }
 
     /// <summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Native;
 
-namespace Armadillo.Testing.Faults;
+namespace Armadillo.Testing.Plans;
 
 /// <summary>
 /// What an instance was told: its arguments, its own variables and its configuration files. It shows whom the instance knows.
@@ -12,10 +12,11 @@ internal sealed partial class InstanceConfiguration(InstancePlan plan)
     private const int MaxFileSize = 64 * 1024;
     private const int MaxFiles = 100;
 
-    private HashSet<int> Numbers => field ??=
-    [
-        .. ReadTexts().SelectMany(text => Number().Matches(text)).Select(match => int.Parse(match.ValueSpan, CultureInfo.InvariantCulture)),
-    ];
+    private HashSet<int> Numbers => field ??= ListNumbers(ReadTexts());
+
+    /// <summary>Returns the numbers in texts that may be ports.</summary>
+    public static HashSet<int> ListNumbers(IEnumerable<string> texts) =>
+        [.. texts.SelectMany(text => Number().Matches(text)).Select(match => int.Parse(match.ValueSpan, CultureInfo.InvariantCulture))];
 
     /// <summary>Returns the first of the ports that it contains; null for none.</summary>
     public int? FindPort(IEnumerable<KeyValuePair<string, int>> ports) =>

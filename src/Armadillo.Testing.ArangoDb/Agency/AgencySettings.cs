@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Changes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Agency;
 
@@ -22,7 +23,7 @@ internal sealed class AgencySettings(IReadOnlyList<ArangoServer> agents, Tempora
     };
 
     /// <summary>The delays that were set, and in which process. A restarted agent has those of its command line.</summary>
-    private readonly ConcurrentDictionary<(string Agent, string Name), (double Seconds, ProcessIdentity? Process)> _delays = new();
+    private readonly ConcurrentDictionary<(string Agent, string Name), (double Seconds, object? Run)> _delays = new();
 
     public async Task<TemporaryChange> ChangeAsync(IReadOnlyList<(string Name, TimeSpan? Value)> settings, CancellationToken cancellationToken)
     {
@@ -94,12 +95,14 @@ internal sealed class AgencySettings(IReadOnlyList<ArangoServer> agents, Tempora
 
         foreach (var (name, seconds) in settings.Where(setting => DelayOptions.ContainsKey(setting.Key)))
         {
-            _delays[(agent.Name, name)] = (seconds, agent.Instance.LastProcess);
+            _delays[(agent.Name, name)] = (seconds, agent.Instance.GetLastRun());
         }
     }));
 
     private double GetDelay(ArangoServer agent, string name) =>
-        _delays.TryGetValue((agent.Name, name), out var delay) && delay.Process == agent.Instance.LastProcess ? delay.Seconds : ReadStartupDelay(agent, name);
+        _delays.TryGetValue((agent.Name, name), out var delay) && delay.Run == agent.Instance.GetLastRun()
+            ? delay.Seconds
+            : ReadStartupDelay(agent, name);
 
     /// <summary>Returns the value on the command line of an agent, in seconds. arangod's default is 0.</summary>
     private static double ReadStartupDelay(ArangoServer agent, string name) => agent.Instance.Plan.Arguments.Select(argument => argument.Split('=', 2))

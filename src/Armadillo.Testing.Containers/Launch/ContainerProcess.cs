@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Armadillo.Testing.Containers.Engines;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
+using Armadillo.Testing.Processes;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 
@@ -46,6 +47,11 @@ internal sealed class ContainerProcess : IServerProcess
 
     /// <inheritdoc/>
     public bool SharesDirectories => _launch.Container!.SharedDirectory is { } directory && _connection.Sees(directory);
+
+    /// <inheritdoc/>
+    public IRemoteDirectories? RemoteDirectories => _launch.Container!.SharedDirectory is null || SharesDirectories
+        ? null
+        : new RemoteDirectories(_connection, _id, _launch.Container.Paths);
 
     /// <inheritdoc/>
     public async ValueTask<bool> SignalAsync(ProcessSignal signal, CancellationToken cancellationToken)

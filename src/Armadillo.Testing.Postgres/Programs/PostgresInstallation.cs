@@ -152,7 +152,9 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         ? real
         : this;
 
-    private bool IsComplete => File.Exists(ServerPath) && File.Exists(GetPath("initdb"));
+    /// <summary>An uninstalled server may have left its symbolic links.</summary>
+    private bool IsComplete => File.Exists(ServerPath) && File.Exists(GetPath("initdb"))
+        && File.ResolveLinkTarget(ServerPath, returnFinalTarget: true) is not { Exists: false };
 
     /// <summary>Reads the version from the path, which usually contains it; otherwise from the program.</summary>
     private PostgresInstallation ReadVersion()

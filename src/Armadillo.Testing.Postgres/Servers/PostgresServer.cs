@@ -51,7 +51,10 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
 
         // Some applications replace the database whenever they start.
         Queue.MainDatabase.ApplicationTopology = topology;
-        Queue.MainDatabase.GetServerRun = () => string.Join(' ', topology.Instances.Select(instance => instance.LastProcess));
+
+        // Nested pairs are equal while all launches are the same. A container in another machine has no process ID to compare.
+        Queue.MainDatabase.GetServerRun = () =>
+            topology.Instances.Aggregate((object?)null, (earlier, instance) => (earlier, instance.GetLastRun()));
         ServesApplication = topology.Plan.Spec.Source is SystemSpec
             || topology.GetUsersOf(Instance).Count > 0 || (PgBouncer is not null && topology.GetUsersOf(PgBouncer).Count > 0)
             || Replicas.Any(replica => topology.GetUsersOf(replica.Instance).Count > 0);

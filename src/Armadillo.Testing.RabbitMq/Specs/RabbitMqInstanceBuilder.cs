@@ -131,6 +131,9 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         ["RABBITMQ_CONF_ENV_FILE"] = GetPath(plan, "none"),
         ["RABBITMQ_MNESIA_BASE"] = plan.Self.Directories.Data,
         ["RABBITMQ_LOGS"] = "-",
+
+        // Version 3 still opens a log of upgrades, by default in a directory that only root and its own user can write.
+        ["RABBITMQ_LOG_BASE"] = plan.Self.Directories.Temporary,
         ["HOME"] = plan.Self.Directories.Data,
 
         // Otherwise a shell script stands between the signals and the server.

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
+using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing;
 
@@ -21,6 +22,9 @@ internal interface IServerProcess
 
     /// <summary>Whether it writes to the directories of its instance on this machine, and not to copies of them.</summary>
     bool SharesDirectories => true;
+
+    /// <summary>The copies that it writes to instead; <see langword="null"/> when it has none.</summary>
+    IRemoteDirectories? RemoteDirectories => null;
 
     /// <summary>Sends a signal to the process itself. Returns <see langword="false"/> when it has already exited.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The signal's number is not 1 to 64.</exception>

@@ -81,6 +81,12 @@ public sealed record ProcessUsage(long MemoryBytes, TimeSpan ProcessorTime)
 
     internal static ProcessUsage? Measure(int pid, bool withSockets)
     {
+        // A container in another machine has no ID here, and some systems have a process 0.
+        if (pid <= 0)
+        {
+            return null;
+        }
+
         try
         {
             using var process = Process.GetProcessById(pid);

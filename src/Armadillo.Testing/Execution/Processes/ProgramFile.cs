@@ -169,8 +169,12 @@ internal static class SearchPath
     internal static IEnumerable<string> GetCandidates(string path) =>
         HostPlatform.IsWindows ? WindowsExecutable.GetFileNames(path, Environment.GetEnvironmentVariable("PATHEXT")) : [path];
 
+    /// <summary>Whether a file exists. An uninstalled program may have left its symbolic link, which does not count.</summary>
+    internal static bool Exists(string path) =>
+        File.Exists(path) && FileErrors.ReadOr(true, () => File.ResolveLinkTarget(path, returnFinalTarget: true) is not { Exists: false });
+
     /// <summary>Whether anybody may execute the file; the system decides about the rest at launch.</summary>
-    internal static bool IsExecutable(string path) => File.Exists(path)
+    internal static bool IsExecutable(string path) => Exists(path)
         && (!HostPlatform.IsPosix
             || (File.GetUnixFileMode(path) & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0);
 }

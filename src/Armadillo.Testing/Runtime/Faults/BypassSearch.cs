@@ -42,6 +42,12 @@ internal sealed class BypassSearch(IReadOnlyList<Instance> instances, TopologyLi
     private string? FindInConfiguration(Instance caller, Instance server)
     {
         var allocation = server.Plan.Allocation;
+        if (allocation.IsInSharedNetwork && caller.Plan.Allocation.IsInSharedNetwork)
+        {
+            // SharedNetworkFaults has judged these.
+            return null;
+        }
+
         var ports = allocation.Ports.Except(allocation.PeerPorts).Where(port => scope.Port is null || port.Value == scope.Port);
         return !links.WasUsedByInstances(server.Name) && new InstanceConfiguration(caller.Plan).FindPort(ports) is { } own
             ? Describe(caller.Name, "is configured to use", server.Name, own)

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Processes;
 using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing.Kits;
@@ -8,14 +9,21 @@ namespace Armadillo.Testing.Kits;
 internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 {
     private string? _whyMissing = "it was not saved";
+    private IReadOnlyList<string> _excludedFiles = [];
 
     private string Data => instance.Directories.Data;
+
+    /// <summary>The copy of a directory in a container.</summary>
+    private string Archive => Path.Combine(directory, "data.tar");
+
+    /// <summary>A copy through the engine costs every start a second or more, so it is made only where fresh servers will not do.</summary>
+    private IRemoteDirectories? Remote => instance.Parts.Host.Use.IsIrreplaceable ? instance.Parts.Run?.Process.RemoteDirectories : null;
 
     private string? WhyUnreachable
     {
         get
         {
-            if (instance.Parts.Run?.Process.SharesDirectories == false)
+            if (instance.Parts.Run?.Process.SharesDirectories == false && Remote is null)
             {
                 return "its container does not share it with this machine";
             }
@@ -36,6 +44,7 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         }
 
         _whyMissing = "the copy is incomplete";
+        _excludedFiles = excludedFiles;
         try
         {
             await CopyAsync(run is not null, excludedFiles, cancellationToken).ConfigureAwait(false);
@@ -103,14 +112,24 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
             await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
         }
 
+        await ReplaceAsync(source, cancellationToken).ConfigureAwait(false);
+        await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
+    }
+
+    private Task ReplaceAsync(string? source, CancellationToken cancellationToken)
+    {
+        if (Remote is { } remote)
+        {
+            return remote.ReplaceAsync(Data, source is null ? null : Archive, _excludedFiles, cancellationToken);
+        }
+
         // The directory itself stays: it may be mounted, and some servers find the shared memory of a killed process by its inode.
         foreach (var entry in new DirectoryInfo(Data).GetFileSystemInfos())
         {
             Delete(entry);
         }
 
-        await (source is null ? Task.CompletedTask : ServerDirectory.CopyAsync(source, Data, cancellationToken)).ConfigureAwait(false);
-        await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
+        return source is null ? Task.CompletedTask : ServerDirectory.CopyAsync(source, Data, cancellationToken);
     }
 
     private async Task CopyAsync(bool isRunning, IReadOnlyList<string> excludedFiles, CancellationToken cancellationToken)
@@ -121,6 +140,14 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         }
 
         Directory.CreateDirectory(directory);
+        if (Remote is { } remote)
+        {
+            Func<CancellationToken, Task> saveAsync = token => remote.SaveAsync(Data, Archive, token);
+            await (isRunning ? instance.Parts.Faults.WhileSuspendedAsync(saveAsync, cancellationToken) : saveAsync(cancellationToken))
+                .ConfigureAwait(false);
+            return;
+        }
+
         if (!isRunning)
         {
             await ServerDirectory.CopyAsync(Data, directory, cancellationToken).ConfigureAwait(false);

@@ -37,7 +37,7 @@ public static class InstalledProgram
     public static string? TryFind(string executable) => Path.GetFileName(executable) != executable
         ? ProgramLocator.Find(executable)
         : SearchPath.Directories.Concat(HostPlatform.IsWindows ? [] : _directories)
-            .SelectMany(directory => SearchPath.GetCandidates(Path.Combine(directory, executable))).FirstOrDefault(File.Exists);
+            .SelectMany(directory => SearchPath.GetCandidates(Path.Combine(directory, executable))).FirstOrDefault(SearchPath.Exists);
 
     /// <summary>Returns the full path of an executable in the directory of another one, or <see langword="null"/> for none.</summary>
     /// <param name="server">The path that a spec has for its server. For a name or <see langword="null"/>, nothing is found.</param>

@@ -36,6 +36,6 @@ public sealed class LaptopTests
         var scenarios = Checkout.GetTestAssembly("Armadillo.Testing.Desktop.Scenarios");
         var output = await _shell.CheckAsync("dotnet", Laptop, "dotnet", "test", scenarios);
 
-        Assert.Matches("Failed: +0, Passed: +24, Skipped: +0", output);
+        Assert.Matches("Failed: +0, Passed: +27, Skipped: +0", output);
     }
 }

@@ -55,6 +55,8 @@ internal static class BaseBackup
         Array.ForEach(data.GetFiles(), file => file.Delete());
         if (installation is null)
         {
+            // The container's script makes the copy at its next start.
+            await replica.ClearCopiedDataAsync(cancellationToken).ConfigureAwait(false);
             return;
         }
 

@@ -97,9 +97,19 @@ public abstract class KitScenarios(Topology topology, Fail error)
     }
 
     [ObserveConnections]
-    public sealed class Redis(RedisServer server, Topology topology)
+    public sealed class Redis(RedisServer server, Topology topology, ICrashReports crashes)
         : KitScenarios(topology, RedisErrors.OutOfMemory), IClassFixture<RedisFixture>
     {
+        [Fact]
+        public async Task The_report_of_a_killed_container_points_to_the_memory_of_the_engine()
+        {
+            using var expected = crashes.Expect(server.Instance);
+
+            await server.Instance.SignalAsync(ProcessSignal.Kill);
+
+            Assert.Contains("give the engine more memory", (await expected.WaitAsync()).ToString(), StringComparison.Ordinal);
+        }
+
         protected override async Task WriteAsync()
         {
             await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);

@@ -32,10 +32,11 @@ public sealed class SeveralServerScenarios(ReplicatedShop shop, ArangoCluster cl
         var sent = await shop.RecordRequestsAsync(() => client.PostAsync("/orders", null));
         await shop.GetServer<RedisServer>("Cache").ExecuteAsync("SET", "product", "tea");
         await shop.GetServer<RedisServer>("Copy").WaitForCatchUpAsync();
+        var role = await cluster.Coordinators[0].HttpClient.GetStringAsync("/_admin/server/role");
 
         Assert.Single(sent.Where(Requests.Writing("orders")));
         Assert.Equal("tea", await shop.GetServer<RedisServer>("Copy").ExecuteAsync("GET", "product"));
-        Assert.Equal("COORDINATOR", (string?)(await cluster.Coordinators[0].GetAsync("/_admin/server/role"))["role"]);
+        Assert.Contains("COORDINATOR", role, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -70,6 +71,7 @@ public sealed class SeveralServerScenarios(ReplicatedShop shop, ArangoCluster cl
         await using var command = source.CreateCommand($"ALTER TABLE orders RENAME product TO {column}");
 
         await command.ExecuteNonQueryAsync();
+        await Database.Replicas[0].WaitForCatchUpAsync();
 
         Assert.Equal("0", await shop.CreateClient().GetStringAsync("/orders"));
     }

@@ -82,6 +82,15 @@ public static class KitServerExtensions
         return instance.Parts.Host.RequestPoints.All.Any(point => point.IsOn && point.Scope.Servers.Contains(instance.Parts.FailurePoints));
     }
 
+    /// <summary>Empties the data directory in the container of a stopped server, if that has a copy of the one on this machine.</summary>
+    /// <exception cref="InvalidOperationException">The container engine refused.</exception>
+    public static Task ClearCopiedDataAsync(this Instance instance, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(instance);
+        return instance.Parts.Run?.Process.RemoteDirectories?.ReplaceAsync(instance.Directories.Data, archive: null, [], cancellationToken)
+            ?? Task.CompletedTask;
+    }
+
     /// <summary>Returns whether a link reads the requests that tests send to a server.</summary>
     public static bool HasObservedLink(this Instance instance)
     {

@@ -84,11 +84,12 @@ public sealed class DesktopEngineTests : ContainerTest
     [Needs("container-engine")]
     public async Task A_container_gets_the_direct_port_of_another_while_a_process_keeps_its_link()
     {
-        var store = new ServerSpec("redis-server", "--port", "{port}") { Name = "store", Container = _shared };
+        var store = new ServerSpec("redis-server", "--port", "{port}", "--protected-mode", "no") { Name = "store", Container = _shared };
         var client = new ServerSpec("sh", "-c", "redis-cli -p {store:port} PING; exec sleep 600") { Readiness = Condition.LogLine("PONG") };
         var spec = new SystemSpec(store, client with { Name = "inside", Container = _shared }, client with { Name = "outside" });
 
-        await using var topology = await Starter.StartAsync(spec.ToTopologySpec() with { AllowLinkFaults = true, ObservesConnections = true });
+        var observed = spec.ToTopologySpec() with { AllowLinkFaults = true, ObservesConnections = true };
+        await using var topology = await Starter.StartAsync(observed);
 
         Assert.Contains($"-p {topology["store"].Plan.Allocation.PeerPort} ", topology["outside"].Plan.CommandLine, StringComparison.Ordinal);
         var skip = await Assert.ThrowsAsync<TestSkippedException>(() => topology.RecordRequestsAsync(() => Task.CompletedTask));

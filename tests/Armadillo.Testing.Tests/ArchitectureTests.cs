@@ -26,6 +26,7 @@ public sealed partial class ArchitectureTests
         [
             "Armadillo.Testing", "Armadillo.Testing.Analyzers", "Armadillo.Testing.Guardian", "Armadillo.Testing.MSTest.Generator",
             "Armadillo.Testing.Tool", "Armadillo.FailurePoints", "Armadillo.Testing.StartupHook", "Armadillo.Testing.RequestCapture",
+            "Armadillo.Testing.TestAdapter",
         ];
         foreach (var project in Directory.GetDirectories(_sources).Select(Path.GetFileName).Except(others))
         {

@@ -33,6 +33,11 @@ internal static class ConsoleLine
                     return;
                 }
 
+                if (!HostPlatform.IsLinux && (TestHostPipe.TryWrite(line) || DotnetTestPipe.TryWrite(line)))
+                {
+                    return;
+                }
+
                 using var console = Console.OpenStandardOutput();
                 console.Write(bytes);
             }

@@ -10,6 +10,9 @@ namespace Armadillo.Testing.Native;
 /// <remarks>See https://github.com/microsoft/testfx/blob/main/docs/mstest-runner-protocol/004-protocol-dotnet-test-pipe.md.</remarks>
 internal static class DotnetTestPipe
 {
+    /// <summary>Set by Console.targets.</summary>
+    private const string SdkVersionOption = "Armadillo.Testing.SdkVersion";
+
     private const int FileArtifactMessages = 7;
     private const ushort ExecutionIdField = 1;
     private const ushort ArtifactsField = 3;
@@ -67,12 +70,14 @@ internal static class DotnetTestPipe
     }
 
     /// <summary>Later versions show the standard output, and might end the run at a request that they do not expect.</summary>
-    private static bool IsSdk10() => Environment.GetEnvironmentVariable("MSBuildExtensionsPath") is { } sdk
-        && Path.GetFileName(Path.TrimEndingDirectorySeparator(sdk)).StartsWith("10.", StringComparison.Ordinal);
+    private static bool IsSdk10() =>
+        AppContext.GetData(SdkVersionOption) is string version && version.StartsWith("10.", StringComparison.Ordinal);
 
     private static byte[] CreateRequest(string executionId, string text)
     {
-        var artifact = Serialize((FullPathField, []), (TestDisplayNameField, Encoding.UTF8.GetBytes(text)));
+        // The path is required. This one tells the projects of a solution apart.
+        var path = Encoding.UTF8.GetBytes(AppDomain.CurrentDomain.FriendlyName);
+        var artifact = Serialize((FullPathField, path), (TestDisplayNameField, Encoding.UTF8.GetBytes(text)));
         byte[] artifacts = [.. BitConverter.GetBytes(1), .. artifact];
         var body = Serialize((ExecutionIdField, Encoding.UTF8.GetBytes(executionId)), (ArtifactsField, artifacts));
         return [.. BitConverter.GetBytes(sizeof(int) + body.Length), .. BitConverter.GetBytes(FileArtifactMessages), .. body];

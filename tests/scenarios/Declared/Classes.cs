@@ -110,7 +110,11 @@ public sealed partial class DeclaresInEachTest(Library library)
     public Task Second() => First();
 
     [Test]
-    public void Without_the_call() => library.Shelf.CheckAndChange("atlas");
+    public void Without_the_call()
+    {
+        library.Warn("from a test, with {0} and größer");
+        library.Shelf.CheckAndChange("atlas");
+    }
 }
 
 #if MSTEST

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Scenarios;
 
 public sealed class Library : ShelfFixture
@@ -5,8 +7,11 @@ public sealed class Library : ShelfFixture
     /// <summary>An address, whose use tells the library nothing.</summary>
     public static Shelf StoredShelf { get; private set; } = null!;
 
+    public void Warn(string text) => Topology.Instances[0].WarnOnce(text);
+
     protected override Task OnStartedAsync(CancellationToken cancellationToken)
     {
+        Warn("from a start");
         StoredShelf = Shelf;
         return base.OnStartedAsync(cancellationToken);
     }

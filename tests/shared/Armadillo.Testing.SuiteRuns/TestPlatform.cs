@@ -24,6 +24,16 @@ public sealed record TestPlatform
         Settings = [],
     };
 
+    /// <summary>Such a program under <c>dotnet test</c>.</summary>
+    public static TestPlatform ProgramUnderDotnetTest { get; } = Program with
+    {
+        Command = ["test", "--root-directory", "/", "--test-modules"],
+        GlobalJson = """{ "test": { "runner": "Microsoft.Testing.Platform" } }""",
+    };
+
+    /// <summary>What the file global.json in the working directory must contain.</summary>
+    public string GlobalJson { get; init; } = "{}";
+
     /// <summary>What comes between <c>dotnet</c> and the assembly.</summary>
     public required IReadOnlyList<string> Command { get; init; }
 

@@ -10,6 +10,9 @@ internal static class ConsoleLine
 
     private static readonly Lock WriteLock = new();
 
+    /// <summary>Whether the pipe of a runner has taken a line.</summary>
+    public static bool HasUsedPipe { get; private set; }
+
     /// <summary>Writes a line that the project may have chosen to hide.</summary>
     public static void Write(string line)
     {
@@ -35,6 +38,7 @@ internal static class ConsoleLine
 
                 if (!HostPlatform.IsLinux && (TestHostPipe.TryWrite(line) || DotnetTestPipe.TryWrite(line)))
                 {
+                    HasUsedPipe = true;
                     return;
                 }
 

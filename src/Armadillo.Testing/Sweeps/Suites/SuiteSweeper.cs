@@ -98,7 +98,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 
         if (_findings.TryGetValue(test.Id, out var findings))
         {
-            // Elsewhere, test runners hide the console of the test process.
+            // Elsewhere, some runners and verbosities hide the report.
             var message = SuiteText.DescribeForTest(findings, _publisher.Accepted, isConsoleShown: HostPlatform.IsLinux, _publisher.Writer);
             problems.Add(new SweepException(message, [.. findings.Select(sweep => sweep.Name).Distinct()]));
         }

@@ -81,8 +81,8 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
 
         if (report.HasSweptNothing)
         {
-            // Elsewhere, test runners hide the console of the test process.
-            return HostPlatform.IsLinux ? $"{SuiteText.Summarize(report)} Report: {path}" : text;
+            // Otherwise, the runner may have hidden the report.
+            return HostPlatform.IsLinux || ConsoleLine.HasUsedPipe ? $"{SuiteText.Summarize(report)} Report: {path}" : text;
         }
 
         return !report.Failures.Any() && report.Entries.ListProblems() is [_, ..] problems ? string.Join('\n', problems) : null;

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Armadillo.Testing.Native;
 
-/// <summary>Sends a line to Armadillo.Testing.TestAdapter in the test host of VSTest. xUnit v3 runs tests in a child of that host.</summary>
+/// <summary>Sends a line to Armadillo.Testing.TestAdapter in the test host of VSTest. xUnit v3 runs tests in its child.</summary>
 internal static class TestHostPipe
 {
     /// <summary>The environment variable in which that adapter names its pipe.</summary>

@@ -37,5 +37,7 @@ public sealed class LaptopTests
         var output = await _shell.CheckAsync("dotnet", Laptop, "dotnet", "test", scenarios);
 
         Assert.Matches("Failed: +0, Passed: +27, Skipped: +0", output);
+        const string Warning = "[ShopHost] The application has never connected to Cache";
+        Assert.Single(output.Split('\n'), line => line.Contains(Warning, StringComparison.Ordinal));
     }
 }

@@ -23,6 +23,26 @@ public sealed class ImageScenarios
         Assert.Equal($"dir\n{data}", await redis.ExecuteAsync("CONFIG", "GET", "dir"));
     }
 
+    [Fact]
+    public async Task Redis_is_reset_in_place_and_from_a_copy_of_its_data_directory()
+    {
+        await using var system = new Cache();
+        await system.StartAsync();
+        var redis = system.GetServer<RedisServer>();
+        await redis.ExecuteAsync("SET", "animal", "armadillo");
+        await system.CaptureBaselineAsync();
+
+        await redis.ExecuteAsync("MSET", "animal", "pangolin", "plant", "fern");
+        await system.ResetAsync();
+        Assert.Equal(("armadillo", "1"), (await redis.ExecuteAsync("GET", "animal"), await redis.ExecuteAsync("DBSIZE")));
+
+        await redis.ExecuteAsync("SET", "plant", "fern");
+        await redis.ExecuteAsync("REPLICAOF", "127.0.0.1", "1");
+        await system.ResetAsync();
+        Assert.Equal(("armadillo", "1"), (await redis.ExecuteAsync("GET", "animal"), await redis.ExecuteAsync("DBSIZE")));
+        Assert.StartsWith("master", await redis.ExecuteAsync("ROLE"), StringComparison.Ordinal);
+    }
+
     private sealed class Cache() : SystemFixture(new RedisSpec
     {
         Image = "armadillo-tests/redis:7",

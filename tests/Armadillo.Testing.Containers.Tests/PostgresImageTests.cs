@@ -74,7 +74,7 @@ public sealed class PostgresImageTests : ContainerTest
 
     [Fact]
     [Needs("container-engine")]
-    public Task A_server_and_its_replica_in_containers_are_reset() => TestResetsAsync(engine: null, "slow reset of [^\n]*$");
+    public Task A_server_and_its_replica_in_containers_are_reset() => TestResetsAsync(engine: null);
 
     [Fact]
     [Needs("container-engine")]
@@ -82,22 +82,37 @@ public sealed class PostgresImageTests : ContainerTest
     public async Task A_server_and_its_replica_are_reset_with_a_remote_engine()
     {
         using var remote = EnginePort.Open();
-        await TestResetsAsync($"tcp://127.0.0.1:{remote.Port}", "fresh topology");
+        await TestResetsAsync($"tcp://127.0.0.1:{remote.Port}");
     }
 
-    /// <summary>The data directory of a remote container is out of reach.</summary>
+    /// <summary>As on Windows. Armadillo.Testing.Desktop.Tests has the same paths on both sides.</summary>
     [Fact]
     [Needs("container-engine")]
-    public async Task With_a_remote_engine_the_slow_path_is_a_fresh_topology()
+    public async Task With_a_remote_engine_the_slow_path_replaces_the_whole_data_directory()
     {
         await CreateImageAsync();
         using var remote = EnginePort.Open();
         await using var tests = new TestSeries<InContainer>(() => new InContainer($"tcp://127.0.0.1:{remote.Port}", replicas: 0));
 
-        var output = await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE t"));
+        var output = await tests.RunAsync(async () =>
+        {
+            await tests.Fixture.RunAsync("DROP TABLE t");
+            await RunAsSuperuserAsync("SELECT lo_export(lo_create(0), 'stray')");
+        });
 
-        Assert.Contains("fresh topology", output, StringComparison.Ordinal);
-        await tests.RunAsync(async () => Assert.Equal(42, await tests.Fixture.RunAsync("SELECT id FROM t")));
+        Assert.Matches("slow reset of [^\n]*$", output);
+        await tests.RunAsync(async () =>
+        {
+            Assert.Equal(42, await tests.Fixture.RunAsync("SELECT id FROM t"));
+            Assert.Equal(0L, await RunAsSuperuserAsync("SELECT count(*) FROM pg_ls_dir('.') name WHERE name = 'stray'"));
+        });
+
+        async Task<object?> RunAsSuperuserAsync(string sql)
+        {
+            await using var source = NpgsqlDataSource.Create(tests.Fixture.GetServer<PostgresServer>().SuperuserConnectionString);
+            await using var command = source.CreateCommand(sql);
+            return await command.ExecuteScalarAsync();
+        }
     }
 
     [Fact]
@@ -120,7 +135,7 @@ public sealed class PostgresImageTests : ContainerTest
         await tests.RunAsync(async () => Assert.Equal(42, await system.RunAsync("SELECT id FROM t")));
     }
 
-    private static async Task TestResetsAsync(string? engine, string slowPath)
+    private static async Task TestResetsAsync(string? engine)
     {
         await CreateImageAsync();
         await using var tests = new TestSeries<InContainer>(() => new InContainer(engine, replicas: 1));
@@ -132,8 +147,9 @@ public sealed class PostgresImageTests : ContainerTest
             await system.GetServer<PostgresServer>().WaitForReplicasAsync();
             Assert.Equal(43, await system.RunAsync("SELECT id FROM t", "db-replica-1"));
         }));
-        Assert.Matches(slowPath, await tests.RunAsync(() => system.GetServer<PostgresServer>().Replicas[0].PromoteAsync()));
-        Assert.Matches(engine is null ? "slow reset of db:" : slowPath, await tests.RunAsync(() => system.RunAsync("DROP TABLE t")));
+        var promotion = await tests.RunAsync(() => system.GetServer<PostgresServer>().Replicas[0].PromoteAsync());
+        Assert.Matches("slow reset of [^\n]*$", promotion);
+        Assert.Matches("slow reset of db:", await tests.RunAsync(() => system.RunAsync("DROP TABLE t")));
         await tests.RunAsync(async () =>
             Assert.Equal(42, await system.RunAsync("SELECT id FROM t WHERE pg_is_in_recovery()", "db-replica-1")));
     }

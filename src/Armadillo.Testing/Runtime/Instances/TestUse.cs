@@ -14,9 +14,6 @@ internal sealed class TestUse(string topology)
     /// <summary>Returns whether at most one test is using it at the moment, even if others may join.</summary>
     public Func<bool> HasOneUser { get; set; } = static () => true;
 
-    /// <summary>Whether no fresh topology can take its place, because an application has its addresses or it has captured data.</summary>
-    public bool IsIrreplaceable { get; set; }
-
     /// <summary>Whether its fixture says that the tests share their data.</summary>
     public bool SharesData { get; set; }
 

@@ -62,8 +62,6 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
             return;
         }
 
-        // The capture must know that no fresh topology can stand in for a slow reset.
-        testBed.Topology.Parts.Use.IsIrreplaceable = true;
         if (scope is not null && await TryCaptureInSetUpAsync(scope, testBed).ConfigureAwait(false))
         {
             resets.ForbidReplacement();

@@ -8,6 +8,9 @@ namespace Armadillo.Testing.Kits;
 /// <param name="directory">Where the copy is kept.</param>
 internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 {
+    /// <summary>Much data or a distant engine must not use up the time of the capture. A fresh topology can then stand in for the copy.</summary>
+    private static readonly TimeSpan _remoteCopyTimeout = TimeSpan.FromSeconds(10);
+
     private string? _whyMissing = "it was not saved";
     private IReadOnlyList<string> _excludedFiles = [];
 
@@ -16,8 +19,7 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
     /// <summary>The copy of a directory in a container.</summary>
     private string Archive => Path.Combine(directory, "data.tar");
 
-    /// <summary>A copy through the engine costs every start a second or more, so it is made only where fresh servers will not do.</summary>
-    private IRemoteDirectories? Remote => instance.Parts.Host.Use.IsIrreplaceable ? instance.Parts.Run?.Process.RemoteDirectories : null;
+    private IRemoteDirectories? Remote => instance.Parts.Run?.Process.RemoteDirectories;
 
     private string? WhyUnreachable
     {
@@ -132,6 +134,19 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         return source is null ? Task.CompletedTask : ServerDirectory.CopyAsync(source, Data, cancellationToken);
     }
 
+    private async Task CopyRemoteAsync(IRemoteDirectories remote, CancellationToken cancellationToken)
+    {
+        using var timeoutSource = instance.Parts.Host.Deadlines.Within(_remoteCopyTimeout).CreateTokenSource(cancellationToken);
+        try
+        {
+            await remote.SaveAsync(Data, Archive, timeoutSource.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new InvalidOperationException("the container engine was too slow; raise TimeoutMultiplier to wait longer", e);
+        }
+    }
+
     private async Task CopyAsync(bool isRunning, IReadOnlyList<string> excludedFiles, CancellationToken cancellationToken)
     {
         if (Directory.Exists(directory))
@@ -142,9 +157,9 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         Directory.CreateDirectory(directory);
         if (Remote is { } remote)
         {
-            Func<CancellationToken, Task> saveAsync = token => remote.SaveAsync(Data, Archive, token);
-            await (isRunning ? instance.Parts.Faults.WhileSuspendedAsync(saveAsync, cancellationToken) : saveAsync(cancellationToken))
-                .ConfigureAwait(false);
+            await (isRunning
+                ? instance.Parts.Faults.WhileSuspendedAsync(token => CopyRemoteAsync(remote, token), cancellationToken)
+                : CopyRemoteAsync(remote, cancellationToken)).ConfigureAwait(false);
             return;
         }
 

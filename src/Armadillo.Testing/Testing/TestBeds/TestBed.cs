@@ -216,11 +216,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         _replacementReason ??= Topology.Events.CurrentTest is { } test && !IsStopping ? $"after {test}: {reason}" : reason;
 
     /// <summary>Lets tests fail with this sentence where they would need a fresh topology.</summary>
-    public void ForbidReplacement(string obstacle)
-    {
-        _replacementObstacle = obstacle;
-        Topology?.Parts.Use.IsIrreplaceable = true;
-    }
+    public void ForbidReplacement(string obstacle) => _replacementObstacle = obstacle;
 
     public void BeginStop()
     {

@@ -15,7 +15,7 @@ try
 {
     var engineSocket = new Uri(engine).LocalPath;
     using var desktop = new DesktopProxy(Path.Combine(home, "docker.sock"), engineSocket);
-    string[] namespaces = ["--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
+    string[] namespaces = ["--net", "--mount", "--pid", "--uts", "--fork", "--kill-child", "--mount-proc"];
     string[] script = ["bash", Path.Combine(AppContext.BaseDirectory, "enter.sh"), home, Path.GetDirectoryName(engineSocket)!];
     using var laptop = Process.Start("unshare", [.. namespaces, .. script, .. args]);
     _ = desktop.ServeAsync(laptop.Id);

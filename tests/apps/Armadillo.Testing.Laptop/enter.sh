@@ -10,6 +10,9 @@ PATH=$PATH:/usr/sbin ip link set lo up
 # Below the ports that the library leases, and those that the engine publishes.
 echo 10000 19999 > /proc/sys/net/ipv4/ip_local_port_range
 
+# Under one name, this laptop and other test hosts would take each other's containers for those of a dead process.
+hostname "${home##*/}"
+
 mkdir "$home/own"
 mount -t tmpfs laptop "$home/own"
 mkdir -p "$home"/own/{tmp,cache,hidden/{bin,sbin,lib}}

@@ -91,7 +91,8 @@ public sealed class DesktopEngineTests : ContainerTest
         var observed = spec.ToTopologySpec() with { AllowLinkFaults = true, ObservesConnections = true };
         await using var topology = await Starter.StartAsync(observed);
 
-        Assert.Contains($"-p {topology["store"].Plan.Allocation.PeerPort} ", topology["outside"].Plan.CommandLine, StringComparison.Ordinal);
+        var link = topology["store"].Plan.Allocation.PeerPort;
+        Assert.Contains($"-p {link} ", topology["outside"].Plan.CommandLine, StringComparison.Ordinal);
         var skip = await Assert.ThrowsAsync<TestSkippedException>(() => topology.RecordRequestsAsync(() => Task.CompletedTask));
         Assert.StartsWith("A recording would miss the requests to store from inside", skip.Message, StringComparison.Ordinal);
     }

@@ -97,7 +97,7 @@ public sealed class PostgresImageTests : ContainerTest
         var output = await tests.RunAsync(async () =>
         {
             await tests.Fixture.RunAsync("DROP TABLE t");
-            await RunAsSuperuserAsync("SELECT lo_export(lo_create(0), 'stray')");
+            await RunAsSuperuserAsync("DO $$ BEGIN PERFORM lo_create(1); PERFORM lo_export(1, 'stray'); END $$");
         });
 
         Assert.Matches("slow reset of [^\n]*$", output);

@@ -24,6 +24,13 @@ public abstract partial class ArangoTopology
             throw new InvalidOperationException($"The servers read their secret from a file once. Set {nameof(ArangoSpec.RotatableJwtSecret)} in the spec, so that it can be changed.");
         }
 
+        if (HasFilesOnAnotherMachine)
+        {
+            throw new TestSkippedException(
+                "the containers have copies of the JWT secret, as with Docker Desktop, so this library cannot change it. "
+                + "Install arangod, or use a container engine on a Linux host");
+        }
+
         if (Servers.FirstOrDefault(server => server.State == InstanceState.Suspended) is { } suspendedServer)
         {
             throw new ArangoRequestException($"The JWT secret cannot be changed while {suspendedServer.Name} is suspended; resume it first.");

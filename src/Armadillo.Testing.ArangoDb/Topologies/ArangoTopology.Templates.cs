@@ -5,6 +5,9 @@ namespace Armadillo.Testing.ArangoDb;
 
 public abstract partial class ArangoTopology
 {
+    private bool HasFilesOnAnotherMachine =>
+        Spec.Arangod?.Image is not null && Servers.All(server => ServerIdCopy.IsAlone(server.Instance.Directories.Data));
+
     /// <summary>
     /// Stops all servers gracefully and copies their data. With the directory as <see cref="ArangoSpec.Template"/>, any number of topologies start with
     /// this data, also at the same time, each on its own ports. The servers of this topology stay stopped.
@@ -20,9 +23,11 @@ public abstract partial class ArangoTopology
             throw new TestSkippedException($"{Spec.Arangod} is run by others; this library cannot copy its data");
         }
 
-        if (Spec.Arangod?.Image is not null && Servers.All(server => ServerIdCopy.IsAlone(server.Instance.Directories.Data)))
+        if (HasFilesOnAnotherMachine)
         {
-            throw new TestSkippedException("the container engine does not run on this machine, so this library cannot copy the data");
+            throw new TestSkippedException(
+                "the container engine does not run on this machine, so this library cannot copy the data. "
+                + "Install arangod, or use a container engine on a Linux host");
         }
 
         if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())

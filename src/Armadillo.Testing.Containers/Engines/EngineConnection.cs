@@ -100,8 +100,8 @@ internal sealed class EngineConnection(
     }
 
     /// <summary>
-    /// Under WSL, these products have the kernel of the tests, but a network of their own (rancher-sandbox/rancher-desktop#7378). Some Linux
-    /// distributions have "Desktop" in their name too.
+    /// Under WSL, these products have the kernel of the tests, but a network of their own (rancher-sandbox/rancher-desktop#7378). Some
+    /// Linux distributions have "Desktop" in their name too.
     /// </summary>
     internal static bool IsDesktopSystem(string? operatingSystem) =>
         operatingSystem?.Contains("Rancher Desktop", StringComparison.OrdinalIgnoreCase) is true

@@ -31,8 +31,8 @@ internal static class PublishedPorts
 
             if (missing.Exists(port => container.HostConfig?.PortBindings?.ContainsKey(port) is not true))
             {
-                throw LaunchErrors.Create(
-                    launch, "the engine has not published its port. A server that joins a running topology needs ContainerNetwork.Topology here.");
+                const string Remedy = "A server that joins a running topology needs ContainerNetwork.Topology here.";
+                throw LaunchErrors.Create(launch, $"the engine has not published its port. {Remedy}");
             }
 
             if (container.State is { Running: false })
@@ -42,7 +42,7 @@ internal static class PublishedPorts
 
             if (deadline.HasPassed)
             {
-                throw LaunchErrors.Create(launch, $"the engine still does not report where it has published {missing[0]}. Restart the engine.");
+                throw LaunchErrors.Create(launch, $"the engine does not report where it has published {missing[0]}. Restart it.");
             }
 
             await Task.Delay(schedule.Next(), Deadline.GetClock(time)).ConfigureAwait(false);

@@ -68,7 +68,7 @@ internal sealed class RemoteDirectories(EngineConnection connection, string cont
         }
     }
 
-    /// <summary>The API cannot delete, but it removes a directory to put a file in its place. A directory replaces that file later.</summary>
+    /// <summary>The API cannot delete, but it removes a directory to put a file in its place, and the other way round.</summary>
     private async Task DeleteAsync(string path, CancellationToken cancellationToken)
     {
         var file = new PaxTarEntry(TarEntryType.RegularFile, path[(path.LastIndexOf('/') + 1)..]);

@@ -40,7 +40,7 @@ public sealed class SeveralServerScenarios(ReplicatedShop shop, ArangoCluster cl
     }
 
     [Fact]
-    public async Task Faults_that_would_miss_the_connections_between_servers_skip_the_test()
+    public async Task Faults_between_servers_and_a_further_server_skip_the_test()
     {
         var (cache, copy) = (shop.GetServer<RedisServer>("Cache").Instance, shop.GetServer<RedisServer>("Copy").Instance);
 
@@ -48,6 +48,7 @@ public sealed class SeveralServerScenarios(ReplicatedShop shop, ArangoCluster cl
         await AssertSkipsAsync("from Copy to Cache", faults => faults.BlockAsync(cache));
         await AssertSkipsAsync("select Connections.FromTests()", faults => faults.BlockAsync(Database.Instance));
         await AssertSkipsAsync($"to {cluster.DbServers[0].Instance.Name}", faults => faults.BlockAsync(cluster.DbServers[0]));
+        await AssertSkipsAsync("cannot join the running containers", _ => cluster.AddDbServerAsync());
     }
 
     [Fact]

@@ -20,7 +20,7 @@ internal static class SharedNetwork
         _ => false,
     };
 
-    /// <summary>Returns whether an instance belongs with another container of the network, and so must advertise its direct ports.</summary>
+    /// <summary>Returns whether an instance belongs with another container of the network, and so advertises direct ports.</summary>
     public static bool HasPeers(TopologySpec spec, InstanceSpec instance, bool hasHostNetwork)
     {
         var part = FindPart(spec, instance.Name);
@@ -83,6 +83,18 @@ internal static class SharedNetwork
         }
     }
 
+    /// <summary>Skips the test before a server joins the running network, whose published ports are final.</summary>
+    public static void SkipIfUnpublished(InstanceSpec spec, InstanceAllocation added, IEnumerable<InstanceAllocation> others)
+    {
+        var hasNewPort = spec.Ports.Any(port => port is { Number: null, PreferredNumber: null } && !ContainerPlanner.IsUdp(port.Name));
+        if (added.IsInSharedNetwork && hasNewPort && others.Any(other => other.IsInSharedNetwork))
+        {
+            throw new TestSkippedException(
+                $"{spec.Name} cannot join the running containers: they share a network, as with Docker Desktop, and the engine cannot "
+                + $"publish a further port of it. {Remedy} A server that the others need not reach can use ContainerNetwork.Topology.");
+        }
+    }
+
     private static bool HasUnreachableLinks(InstancePlan server) => server.Allocation is { IsInSharedNetwork: true, HasPeerLinks: true };
 
     private static InstanceAllocation WithoutPeerLinks(InstanceAllocation instance) =>
@@ -90,7 +102,8 @@ internal static class SharedNetwork
             ? instance with { PeerPorts = instance.Ports, Access = instance.DirectAccess }
             : instance;
 
-    private static TopologySpec? FindPart(TopologySpec spec, string instance) => spec.Parts.FirstOrDefault(part => IsInPart(part, instance));
+    private static TopologySpec? FindPart(TopologySpec spec, string instance) =>
+        spec.Parts.FirstOrDefault(part => IsInPart(part, instance));
 
     private static bool IsInPart(TopologySpec? part, string instance) => part?.Instances.Any(own => own.Name == instance) is true;
 

@@ -119,6 +119,7 @@ internal sealed class TopologyPlanner(
         {
             var allocation = _allocator.Allocate(spec, [instance], workspace, leases, await IsHostNetworkLocalAsync([instance]).ConfigureAwait(false))[0];
             allocation = Complete(allocation, instance, others, workspace);
+            SharedNetwork.SkipIfUnpublished(instance, allocation, others);
             var context = CreateContext(spec, allocation, [.. others, allocation], workspace);
             return (await PlanInstanceAsync(instance, context, programs, callbacks).ConfigureAwait(false), leases);
         }

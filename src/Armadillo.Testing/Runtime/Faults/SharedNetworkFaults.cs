@@ -21,7 +21,8 @@ internal static class SharedNetworkFaults
                 throw CreateSkip(request, $"drivers to {route.To}, which advertises its direct address", SharedNetwork.Remedy);
             }
 
-            if (route.From is { IsInstance: true } from && plans.Exists(plan => plan.Spec.Name == from.Name && plan.Allocation.IsInSharedNetwork))
+            if (route.From is { IsInstance: true } from
+                && plans.Exists(plan => plan.Spec.Name == from.Name && plan.Allocation.IsInSharedNetwork))
             {
                 throw CreateSkip(request, $"{from.Name} to {route.To}", SharedNetwork.Remedy);
             }
@@ -30,7 +31,7 @@ internal static class SharedNetworkFaults
             if (callers.Count > 0 && !IsFailoverTo(request, callers))
             {
                 var names = string.Join(", ", callers.Select(caller => caller.Spec.Name));
-                var alternative = request.IsFailover ? "" : " To disturb only the test process, select Connections.FromTests() of the server.";
+                var alternative = request.IsFailover ? "" : " To disturb only the test process, select Connections.FromTests().";
                 throw CreateSkip(request, $"{names} to {route.To}", SharedNetwork.Remedy + alternative);
             }
         }

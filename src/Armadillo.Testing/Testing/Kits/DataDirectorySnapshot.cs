@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Kits;
 /// <param name="directory">Where the copy is kept.</param>
 internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 {
-    /// <summary>Much data or a distant engine must not use up the time of the capture. A fresh topology can then stand in for the copy.</summary>
+    /// <summary>Much data or a distant engine must not use up the time of the capture.</summary>
     private static readonly TimeSpan _remoteCopyTimeout = TimeSpan.FromSeconds(10);
 
     private string? _whyMissing = "it was not saved";

@@ -78,7 +78,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>The estimated memory of its servers on this machine, in bytes.</summary>
     public long RequiredMemory => Needs.HostMemory;
 
-    /// <summary>Returns what the container engine lacks for a number of further topologies like this one; null when it has enough.</summary>
+    /// <summary>Returns what the container engine lacks for further topologies like this one; null when it has enough.</summary>
     public TimeLoss? FindEngineShortage(int startCount) => admission?.Ledger.FindEngineShortage([.. Enumerable.Repeat(Needs, startCount)]);
 
     public TestBedState State => _state switch

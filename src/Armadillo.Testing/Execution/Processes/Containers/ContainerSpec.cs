@@ -120,8 +120,8 @@ public sealed record ContainerSpec
     public int? MaxProcesses { get; init; }
 
     /// <summary>
-    /// The limit of open files that a kit's server needs. It applies if the engine can grant it and <see cref="ProcessLimits.OpenFiles"/> is
-    /// not set. Default: the engine's limit, which is 1,024 from Docker 29 on.
+    /// The limit of open files that a kit's server needs. It applies if the engine can grant it and <see cref="ProcessLimits.OpenFiles"/>
+    /// is not set. Default: the engine's limit, which is 1,024 from Docker 29 on.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public long? PreferredOpenFiles { get; init; }

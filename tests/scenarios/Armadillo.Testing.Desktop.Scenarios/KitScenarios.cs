@@ -107,7 +107,7 @@ public abstract class KitScenarios(Topology topology, Fail error)
 
             await server.Instance.SignalAsync(ProcessSignal.Kill);
 
-            Assert.Contains("give the engine more memory", (await expected.WaitAsync()).Describe(), StringComparison.Ordinal);
+            Assert.Contains("give the engine more memory", (await expected.WaitAsync()).ToText(), StringComparison.Ordinal);
         }
 
         protected override async Task WriteAsync()

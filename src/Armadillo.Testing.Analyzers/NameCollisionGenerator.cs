@@ -15,7 +15,7 @@ namespace Armadillo.Testing.Analyzers;
 public sealed class NameCollisionGenerator : IIncrementalGenerator
 {
     /// <summary>Defaults.targets writes this file.</summary>
-    private const string ImportsFile = "ArmadilloDefaults.g.cs";
+    internal const string ImportsFile = "ArmadilloDefaults.g.cs";
 
     private const string TUnitFail = "TUnit.Assertions.Fail";
 

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Serilog;
 
@@ -38,6 +39,20 @@ public sealed class ApplicationStartTests
         Assert.Equal(shop.Topology["Notes"].Access["connectionString"], shop.Services.GetRequiredService<IConfiguration>()["Early"]);
         var copy = shop.WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Notes", "mine"));
         Assert.Equal("mine", copy.Services.GetRequiredService<IConfiguration>()["Early"]);
+    }
+
+    [Fact]
+    public async Task An_argument_that_the_application_takes_for_a_file_is_explained_without_its_value()
+    {
+        ScriptedProgram.HostBuilderScript.Value = args =>
+            Host.CreateDefaultBuilder().ConfigureAppConfiguration(sources => sources.AddJsonFile(string.Concat(args)));
+        await using var shop = new Scripted([]) { UsesHostBuilder = true };
+        shop.Settings["Mail"] = "Password=hunter2";
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.StartAsync());
+
+        Assert.Matches(@"(?s)'--Mail=…' was not found.*Program\.CreateHostBuilder\(\[]\)", failure.Message);
+        Assert.DoesNotContain("hunter2", failure.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

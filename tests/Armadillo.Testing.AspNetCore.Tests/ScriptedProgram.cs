@@ -14,6 +14,9 @@ public sealed class ScriptedProgram
 {
     private static readonly ConcurrentDictionary<string, Func<WebApplicationBuilder, Task>> _scripts = [];
 
+    /// <summary>Replaces <see cref="CreateHostBuilder"/> for the applications that the calling test starts.</summary>
+    public static AsyncLocal<Func<string[], IHostBuilder>?> HostBuilderScript { get; } = new();
+
     public static Task Main(string[] args)
     {
         var builder = WebApplication.CreateBuilder(args);
@@ -22,9 +25,12 @@ public sealed class ScriptedProgram
     }
 
     /// <summary>Reads a connection string while it adds its sources, as an application with settings in its database does.</summary>
-    public static IHostBuilder CreateHostBuilder(string[] args) => Host.CreateDefaultBuilder(args)
-        .ConfigureAppConfiguration(sources => sources.AddInMemoryCollection([new("Early", sources.Build().GetConnectionString("Notes"))]))
-        .ConfigureWebHostDefaults(web => web.Configure(_ => { }));
+    public static IHostBuilder CreateHostBuilder(string[] args) =>
+        (HostBuilderScript.Value?.Invoke(args) ?? Host.CreateDefaultBuilder(args).ConfigureAppConfiguration(ReadEarly))
+            .ConfigureWebHostDefaults(web => web.Configure(_ => { }));
+
+    public static void ReadEarly(IConfigurationBuilder sources) =>
+        sources.AddInMemoryCollection([new("Early", sources.Build().GetConnectionString("Notes"))]);
 
     /// <returns>The value for the setting <c>Script</c>.</returns>
     public static string Add(Func<WebApplicationBuilder, Task> mainAsync)

@@ -197,13 +197,16 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
     private async Task AddExistingCodeAsync()
     {
         const string Frames = "using System.Diagnostics; class Frames { object? Method => new StackFrame(1).GetMethod(); }";
-        await WriteAsync("With_xunit", $"// [assembly: ArmadilloTestFramework]\n{Frames}");
-        await WriteAsync("OtherPackages", "[assembly: CLSCompliant(false), Armadillo.Testing.ArmadilloTestFramework(Services = null)]");
+        const string Link = """System.Reflection.AssemblyMetadata("Docs", "https://example.test/[1]")""";
+        const string Quote = """class Quote { public const string Line = "[assembly: ArmadilloTestFramework]"; }""";
+        await WriteAsync("With_xunit", $"// [assembly: ArmadilloTestFramework]\n{Frames}\n{Quote}");
+        await WriteAsync("OtherPackages", $"[assembly: {Link}, Armadillo.Testing.ArmadilloTestFramework(Services = null)]");
         await WriteAsync("With_tunit", """class Failures { void Stop() => Fail.Test("on purpose"); }""");
         AddItem(this["NewestDrivers"], XElement.Parse("""<AssemblyAttribute Include="Armadillo.Testing.ArmadilloTestFramework" />"""));
         AddUserTests(this["Readme_nunit"], "LifeCycleTests");
 
-        Task WriteAsync(string project, string code) => File.WriteAllTextAsync(Path.Combine(this[project].Directory, "Ann's (1).cs"), code);
+        Task WriteAsync(string project, string code) =>
+            File.WriteAllTextAsync(Path.Combine(this[project].Directory, "Ann's (1), 100% `$@.cs"), code);
     }
 
     private async Task BuildAsync()

@@ -2,6 +2,7 @@ using Armadillo.Testing.Analyzers;
 using Armadillo.Testing.Tool.Tests.Documentation;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Armadillo.Testing.Tool.Tests;
 
@@ -17,6 +18,27 @@ public sealed class NameCollisionTests
         }
 
         namespace TUnit.Assertions { public static class Fail { public static void Test() { } } }
+
+        namespace Shop.Services
+        {
+            using Microsoft.Extensions.DependencyInjection;
+
+            public enum Verdict { Pass, Fail }
+            public static class Registration
+            {
+                public static IServiceCollection AddArmadillo(this IServiceCollection services, string name = "") => services;
+            }
+        }
+
+        namespace Shop.Blocks
+        {
+            using Microsoft.Extensions.DependencyInjection;
+
+            public static class Registration
+            {
+                extension(IServiceCollection services) { public IServiceCollection AddArmadillo(string name = "") => services; }
+            }
+        }
 
         namespace Mail { public class Note { public string Subject; } }
         """;
@@ -71,6 +93,37 @@ public sealed class NameCollisionTests
         ],
         hasDefaults: false));
 
+    [Theory]
+    [InlineData("Services", "services.AddArmadillo()")]
+    [InlineData("Services", "services?.AddArmadillo()")]
+    [InlineData("Services", "Get(default(Topology)).AddArmadillo()")]
+    [InlineData("Blocks", "services.AddArmadillo()")]
+    public void A_call_that_an_import_takes_away_is_reported(string import, string call) => Assert.Matches(
+        $@"ARMADILLO008: .* from Shop\.{import}\.Registration\.AddArmadillo.*<ArmadilloExcludedUsings>Armadillo\.Testing<",
+        Assert.Single(Compile([WriteCall($"using Shop.{import};", call)])));
+
+    [Theory]
+    [InlineData("", "services.AddArmadillo()")]
+    [InlineData("using Shop.Services;", "services.AddArmadillo(name: null)")]
+    [InlineData("using Shop.Services;", "Registration.AddArmadillo(services)")]
+    [InlineData("using Shop.Services; using Armadillo.Testing;", "services.AddArmadillo()")]
+    public void A_call_that_keeps_its_meaning_is_not(string imports, string call) => Assert.Empty(Compile([WriteCall(imports, call)]));
+
+    [Theory]
+    [InlineData("using static Shop.Services.Verdict; class A { object M() => Fail; }")]
+    [InlineData("using Shop; [System.Text.Json.Serialization.JsonSerializable(typeof(Note[]))] class A;")]
+    public void A_name_that_no_alias_repairs_gets_the_line_that_leaves_out_the_import(string file) =>
+        Assert.Single(Compile([file]), problem => problem.Contains("ARMADILLO009: ArmadilloDefaults imports", StringComparison.Ordinal));
+
+    private static string WriteCall(string imports, string call) => $$"""
+        using Microsoft.Extensions.DependencyInjection; {{imports}}
+        class A
+        {
+            object M(IServiceCollection services) => {{call}};
+            IServiceCollection Get(Topology topology) => null;
+        }
+        """;
+
     private static List<string> Compile(string[] files, bool hasDefaults = true)
     {
         const string Imports = "global using Armadillo.Testing; global using Armadillo.Testing.FailurePoints;";
@@ -85,6 +138,8 @@ public sealed class NameCollisionTests
         CSharpGeneratorDriver.Create(new NameCollisionGenerator())
             .RunGeneratorsAndUpdateCompilation(compilation, out var generated, out var warnings);
         var errors = generated.GetDiagnostics().Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
-        return [.. warnings.Concat(errors).Select(diagnostic => diagnostic.ToString())];
+        var findings = generated.WithAnalyzers([new TakenCallAnalyzer(), new HiddenNameAnalyzer()])
+            .GetAnalyzerDiagnosticsAsync().GetAwaiter().GetResult();
+        return [.. warnings.Concat(errors).Concat(findings).Select(diagnostic => diagnostic.ToString())];
     }
 }

@@ -19,6 +19,7 @@ internal sealed class ApplicationConfiguration
     private readonly ApplicationWatch _watch;
     private readonly Dictionary<string, string> _fixtureValues = new(StringComparer.OrdinalIgnoreCase);
     private readonly ConcurrentDictionary<string, string?> _testValues = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentDictionary<string, ReadValue> _readValues = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>What <c>GetSetting</c> returns without a call of <c>UseSetting</c>.</summary>
     private readonly IConfiguration _inherited = new ConfigurationBuilder().AddEnvironmentVariables("ASPNETCORE_").Build();
@@ -59,7 +60,7 @@ internal sealed class ApplicationConfiguration
     {
         foreach (var (key, value) in sources.OfType<MemoryConfigurationSource>().SelectMany(source => source.InitialData ?? []))
         {
-            _testValues[key] = value;
+            SetTestValue(key, value);
         }
     }
 
@@ -124,6 +125,29 @@ internal sealed class ApplicationConfiguration
         var isOfTest = value == _testValues.GetValueOrDefault(key) || (HasSetting(key) && value == _webHost.GetSetting(key));
         return isOfTest && !IsInFile(configuration, key, value) ? ValueOrigin.Test : ValueOrigin.Application;
     });
+
+    /// <summary>Returns the same object for as long as the value stays, so that the watch judges it once.</summary>
+    private ConfiguredValue? FindReadValue(IConfigurationRoot configuration, string key)
+    {
+        var earlier = _readValues.GetValueOrDefault(key);
+        var portKey = earlier is null ? ConfiguredValues.FindPortKey(key) : earlier.PortKey;
+        var state = (configuration[key], portKey is null ? null : configuration[portKey], _settings.AllowedCount);
+        if (earlier is not null && earlier.State == state)
+        {
+            return earlier.Value;
+        }
+
+        var value = Describe(configuration).Find(key);
+        _readValues[key] = new ReadValue(portKey, state, value);
+        return value;
+    }
+
+    /// <summary>A value may keep its text, and still have another origin now.</summary>
+    private void SetTestValue(string key, string? value)
+    {
+        _testValues[key] = value;
+        _readValues.Clear();
+    }
 
     /// <summary>The manager reports each new source before the application can read from it.</summary>
     private void StayOnTop(ConfigurationManager manager)
@@ -234,6 +258,8 @@ internal sealed class ApplicationConfiguration
         }
     }
 
+    private sealed record ReadValue(string? PortKey, (string? Text, string? Port, int AllowedCount) State, ConfiguredValue? Value);
+
     private sealed class TopSource(ApplicationConfiguration owner, Func<IConfigurationRoot> getRoot)
         : ConfigurationProvider, IConfigurationSource
     {
@@ -253,7 +279,7 @@ internal sealed class ApplicationConfiguration
             // A read passes through every copy of this source until it finds a value.
             if (getRoot().Providers.LastOrDefault(provider => provider is TopSource) == this)
             {
-                owner._watch.CheckRead(() => owner.Describe(getRoot()).Find(key));
+                owner._watch.CheckRead(() => owner.FindReadValue(getRoot(), key));
             }
 
             return owner.TryGetReplacement(key, out value);
@@ -264,7 +290,7 @@ internal sealed class ApplicationConfiguration
             // A test may change the configuration of the running application.
             if (owner._isChecked)
             {
-                owner._testValues[key] = value;
+                owner.SetTestValue(key, value);
             }
             else if (owner._fixtureValues.ContainsKey(key))
             {

@@ -11,6 +11,11 @@ internal sealed class ConfiguredValues(IConfigurationRoot configuration, Func<st
     /// <summary>The endings of a key that has only the host, as in <c>Db:Host</c> or <c>DB_HOST</c>.</summary>
     private static readonly string[] _hostEndings = ["Host", "HostName", "Server"];
 
+    public static string? FindPortKey(string key) => _hostEndings
+        .Where(ending => key.EndsWith(ending, StringComparison.OrdinalIgnoreCase))
+        .Select(ending => key[..^ending.Length] + "Port")
+        .FirstOrDefault();
+
     public ConfiguredValue? Find(string key)
     {
         if (configuration[key] is not { Length: > 0 } text)
@@ -47,9 +52,4 @@ internal sealed class ConfiguredValues(IConfigurationRoot configuration, Func<st
             }
         }
     }
-
-    private static string? FindPortKey(string key) => _hostEndings
-        .Where(ending => key.EndsWith(ending, StringComparison.OrdinalIgnoreCase))
-        .Select(ending => key[..^ending.Length] + "Port")
-        .FirstOrDefault();
 }

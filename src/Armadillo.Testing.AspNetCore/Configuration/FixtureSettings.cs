@@ -20,6 +20,12 @@ internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers
     public IEnumerable<string> AllowedAddresses =>
         _allowed.Where(text => text.Split(':') is [_, .., var port] && ushort.TryParse(port, out _));
 
+    /// <summary>Changes whenever the user allows something.</summary>
+    public int AllowedCount => _allowed.Count;
+
+    /// <summary>Whether a start has failed because the application took one of the fixture's values for an argument of its own.</summary>
+    public bool HasMisreadArgument { get; set; }
+
     public static bool IsConnectionString(string key) => key.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 
     public void Keep(string name) => Allow(Prefix + name);

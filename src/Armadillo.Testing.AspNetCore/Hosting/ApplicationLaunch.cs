@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using Armadillo.Testing.AspNetCore.Configuration;
 using Armadillo.Testing.Fixtures;
 using Armadillo.Testing.ForeignServers;
@@ -18,6 +19,7 @@ internal sealed class ApplicationLaunch
     private readonly FixtureSettings _settings;
     private readonly RecentLog _log = new();
     private ApplicationConfiguration? _configuration;
+    private string[] _argumentKeys = [];
 
     public ApplicationLaunch(WrappedFixture servers, FixtureSettings settings, Type application, bool isCopy)
     {
@@ -41,6 +43,38 @@ internal sealed class ApplicationLaunch
         HasBegun = true;
         using var entered = Watch.Enter();
         return create();
+    }
+
+    /// <summary>Arguments keep an application from its own servers. Unless the options demand that, the application may expect none.</summary>
+    public IHostBuilder? TryCreateBuilderWithArguments(Assembly application)
+    {
+        var isRequired = Watch.Options.FailOnForeignServers;
+        if (!isRequired && _settings.HasMisreadArgument)
+        {
+            return null;
+        }
+
+        var values = _settings.Resolve();
+        var builder = HostBuilderMethod.TryCall(application, values, isOnlyIfNeeded: !isRequired);
+        _argumentKeys = builder is null ? [] : [.. values.Keys];
+        return builder;
+    }
+
+    /// <summary>Replaces an exception that quotes an argument, which may have a password.</summary>
+    public void ThrowIfArgumentWasMisread(Exception error)
+    {
+        if (HostBuilderMethod.DescribeMisreadArgument(error, _argumentKeys) is { } message)
+        {
+            _settings.HasMisreadArgument = true;
+            throw new InvalidOperationException(Watch.HideSecrets($"{message}\n{error.GetBaseException().StackTrace}"));
+        }
+
+        // The application may have taken the argument apart.
+        var cause = error.GetBaseException().Message;
+        if (_argumentKeys.Length > 0 && Watch.HideSecrets(cause) != cause)
+        {
+            throw new InvalidOperationException(Watch.HideSecrets(error.ToString()));
+        }
     }
 
     public void Configure(IWebHostBuilder builder, Action<IWebHostBuilder> configure)

@@ -103,7 +103,7 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
     private protected abstract void OnConfigureClient(HttpClient client);
 
     private protected IHostBuilder? CreateDefaultHostBuilder() =>
-        HostBuilderMethod.TryCall(typeof(TProgram).Assembly, FixtureSettings) ?? base.CreateHostBuilder();
+        _launch?.TryCreateBuilderWithArguments(typeof(TProgram).Assembly) ?? base.CreateHostBuilder();
 
     private protected IHost CreateDefaultHost(IHostBuilder builder) => base.CreateHost(builder);
 
@@ -124,9 +124,10 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
             factory.StartServer();
             return _launch;
         }
-        catch
+        catch (Exception e)
         {
             _launch.Watch.End();
+            _launch.ThrowIfArgumentWasMisread(e);
             throw;
         }
         finally

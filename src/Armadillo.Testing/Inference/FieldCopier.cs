@@ -7,9 +7,9 @@ using Armadillo.Testing.TestBeds;
 namespace Armadillo.Testing.Inference;
 
 /// <summary>
-/// Gives equal fixtures what <c>OnStartedAsync</c> has put into the fields of one of them: assigned values, and the new items of
-/// lists and dictionaries. Released suites rely on such fixtures having the same servers. Any other changed object may hold the calls of
-/// its class, or be disposed with its fixture, so the other fixtures then run their own preparation.
+/// Gives equal fixtures what <c>OnStartedAsync</c> has put into the fields of one of them: assigned values, the new items of lists
+/// and dictionaries, and the new state of plain objects. Released suites rely on such fixtures having the same servers. Any other changed
+/// object may hold the calls of its class, or be disposed with its fixture, so the other fixtures then run their own preparation.
 /// </summary>
 internal sealed class FieldCopier : PreparationRecorder
 {
@@ -22,6 +22,7 @@ internal sealed class FieldCopier : PreparationRecorder
     {
         var fixture = preparation.Fixture;
         var before = FindFields(fixture.GetType()).Select(field => new FieldState(fixture, field)).ToList();
+        var objectsBefore = ObjectGraph.TryRead(before.Select(state => state.Value), fixture);
         await preparation.PrepareAsync(cancellationToken).ConfigureAwait(false);
         var assigned = _assignedFields.GetOrAdd(preparation.Key, static _ => []);
         assigned.UnionWith(before.Where(state => state.WasAssigned).Select(state => state.Field));
@@ -34,11 +35,13 @@ internal sealed class FieldCopier : PreparationRecorder
             .Where(value => IsEmptyCollection(value) && value is not Array).OfType<object>().ToList();
         var canAssign = mustShare || !mayDispose || !values.Values.Any(HoldsDisposable);
         var tied = values.Values.FirstOrDefault(IsTiedToFixture);
+        var kept = mutated.Where((_, index) => copies[index].KeepsObject).ToList();
+        var seeded = canAssign && tied is null ? FindSeededObjects() : null;
         return other =>
         {
             if (!canAssign || !copies.TrueForAll(copy => copy.CanApply(other)))
             {
-                return false;
+                return TryRepeatSeed(other);
             }
 
             if (tied is not null)
@@ -56,6 +59,36 @@ internal sealed class FieldCopier : PreparationRecorder
             return true;
         };
 
+        SeededObjects? FindSeededObjects()
+        {
+            if (kept.Count == 0 || objectsBefore is null || !kept.TrueForAll(state => state.IsPlainData)
+                || ObjectGraph.TryRead(mutated.Select(state => state.Value).Concat(values.Values), fixture) is not { } objectsAfter)
+            {
+                return null;
+            }
+
+            var objects = new SeededObjects(objectsBefore, objectsAfter);
+            return objects.CanBeRepeated && kept.Select(state => state.Value).All(objects.FindSeeded()) ? objects : null;
+        }
+
+        bool TryRepeatSeed(object other)
+        {
+            var fields = before.Where(state => !values.ContainsKey(state.Field)).ToList();
+            if (seeded?.TryRepeat(fields.Select(state => (state.Value, state.Field.GetValue(other)))) is not { } findCounterpart)
+            {
+                var causes = canAssign ? mutated.Select(state => state.Field) : values.Keys.Where(key => HoldsDisposable(values[key]));
+                preparation.Warn?.Invoke(DescribeOwnServers(fixture, causes));
+                return false;
+            }
+
+            foreach (var (field, value) in values.Concat(mutated.ToDictionary(state => state.Field, state => state.Value)))
+            {
+                field.SetValue(other, findCounterpart(value));
+            }
+
+            return true;
+        }
+
         // A fake that writes to the first fixture would leave the other fixture's list of calls empty.
         bool IsTiedToFixture(object? value) => ownCollections.Prepend(fixture).Any(owner => Fingerprint.OfPart(owner, value).RefersToOwner);
 
@@ -64,7 +97,7 @@ internal sealed class FieldCopier : PreparationRecorder
     }
 
     /// <summary>Returns all fields except those of this library's base class, which hold the state of the fixture itself.</summary>
-    private static IEnumerable<FieldInfo> FindFields(Type type)
+    internal static IEnumerable<FieldInfo> FindFields(Type type)
     {
         for (var current = type; current is not null && current.Assembly != typeof(FieldCopier).Assembly; current = current.BaseType)
         {
@@ -75,13 +108,24 @@ internal sealed class FieldCopier : PreparationRecorder
         }
     }
 
+    private static string DescribeOwnServers(object fixture, IEnumerable<FieldInfo> causes)
+    {
+        var names = causes.Select(field => field.Name.Split('>')[0].TrimStart('<'));
+        return $"[{fixture.GetType().Name}] warning: each class starts its own servers, because classes cannot share what OnStartedAsync "
+            + $"leaves in {string.Join(", ", names)}. A key or an address in a static field is then right for only one class.";
+    }
+
     private static bool IsEmptyCollection(object? value) =>
         value is ICollection items && FrameworkTypes.Contains(items.GetType()) && items.Count == 0;
 
     private static bool HasDisposablePart(Fingerprint content) => content.Parts.Any(part => part.Value is IDisposable or IAsyncDisposable);
 
     /// <summary>Gives another fixture the content of one field.</summary>
-    private sealed record FieldCopy(Func<object, bool> CanApply, Action<object> Apply);
+    private sealed record FieldCopy(Func<object, bool> CanApply, Action<object> Apply)
+    {
+        /// <summary>Whether the other fixture gets nothing, and so must have the same object already.</summary>
+        public bool KeepsObject { get; init; }
+    }
 
     /// <summary>A field before the preparation.</summary>
     private sealed class FieldState(object fixture, FieldInfo member)
@@ -91,6 +135,12 @@ internal sealed class FieldCopier : PreparationRecorder
         private readonly bool _wasEmpty = IsEmptyCollection(member.GetValue(fixture));
 
         public FieldInfo Field => member;
+
+        public object? Value => _value;
+
+        /// <summary>Whether the object has nothing to dispose, no code, and no part of unknown content.</summary>
+        public bool IsPlainData => Fingerprint.OfPart(fixture, _value) is { RefersToOwner: false, FirstOpaquePart: null } content
+            && !content.Parts.Any(part => part.Value is IDisposable or IAsyncDisposable or MethodInfo);
 
         public bool WasAssigned => !Equals(_value, member.GetValue(fixture));
 
@@ -112,7 +162,7 @@ internal sealed class FieldCopier : PreparationRecorder
             if (!mustShare || content.RefersToOwner)
             {
                 // Both fixtures may have got the object from a static field.
-                return new FieldCopy(CanApply: other => member.GetValue(other) == _value, static _ => { });
+                return new FieldCopy(CanApply: other => member.GetValue(other) == _value, static _ => { }) { KeepsObject = true };
             }
 
             return new FieldCopy(CanApply: static _ => true, mayDispose && HasDisposablePart(content) ? static _ => { } : Apply);

@@ -1,3 +1,5 @@
+using System.Net.Http.Json;
+using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.TestLifetime.SetUps;
@@ -79,11 +81,29 @@ public sealed class OverlapTests : IAsyncLifetime
     public async Task A_set_up_that_has_no_turn_or_waits_for_a_test_keeps_its_items(SetUpAccess access)
     {
         var scope = BeginClass(await CreateGroupAsync(), access);
+        using var driver = new HttpClient { BaseAddress = Tests.Fixture.Server.Endpoint };
+        driver.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(ReadCredentials()));
 
-        await RunTestUntilAsync(DuringTestAsync(() => CreateAsync(Database, "collection", "rates")));
+        await RunTestUntilAsync(DuringTestAsync(async () =>
+        {
+            SetUpScope.Follow(() => scope);
+            using var response = await driver.PostAsJsonAsync("/_api/collection", new { name = "rates" });
+            response.EnsureSuccessStatusCode();
+        }));
         scope.EndSetUp();
 
         await AssertCollectionsAsync("rates");
+    }
+
+    [Fact]
+    public async Task A_set_up_that_sends_no_request_excuses_nothing()
+    {
+        BeginClass(await CreateGroupAsync(), SetUpAccess.None);
+
+        var (_, problems) = await Tests.TryRunAsync(() => CreateAsync(Database, "collection", "forgotten"), [Tests.Fixture]);
+
+        Assert.Contains("If the set-up of Rates has created them", Assert.Single(problems).Message, StringComparison.Ordinal);
+        await AssertCollectionsAsync();
     }
 
     [Fact]
@@ -139,6 +159,7 @@ public sealed class OverlapTests : IAsyncLifetime
         await RunTestUntilAsync(DuringTestAsync(async () =>
         {
             var scope = BeginClass(group, SetUpAccess.SetUpOnly);
+            SetUpScope.Follow(() => scope);
             await CreateAsync(Database, "collection", "rates");
             scope.EndSetUp();
         }));
@@ -169,6 +190,8 @@ public sealed class OverlapTests : IAsyncLifetime
         await Database.QueryAsync("RETURN 1");
         return group;
     }
+
+    private byte[] ReadCredentials() => Encoding.UTF8.GetBytes($"{Database.UserName}:{Database.Password}");
 
     private SetUpScope BeginClass(SetUpScope group, SetUpAccess access)
     {

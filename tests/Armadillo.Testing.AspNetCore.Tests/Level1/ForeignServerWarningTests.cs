@@ -35,6 +35,9 @@ public sealed class ForeignServerWarningTests
         {
             builder.Configuration.AddInMemoryCollection([new("Read", "postgres://a.invalid"), new("Unread", "postgres://b.invalid")]);
             Assert.NotNull(builder.Configuration["Read"]);
+            Assert.Null(builder.Configuration["Later"]);
+            builder.Configuration.AddInMemoryCollection([new("Later", "postgres://c.invalid")]);
+            Assert.NotNull(builder.Configuration["Later"]);
             builder.Configuration["ConnectionStrings:Shop"] += ";Search Path=shop";
             return builder.Build().RunAsync();
         });
@@ -44,6 +47,7 @@ public sealed class ForeignServerWarningTests
         Assert.Collection(
             _console,
             line => Assert.Contains("reads Read, which leads to PostgreSQL at a.invalid:5432", line, StringComparison.Ordinal),
+            line => Assert.Contains("reads Later, which leads to PostgreSQL at c.invalid:5432", line, StringComparison.Ordinal),
             line => Assert.Matches("changes ConnectionStrings:Shop.*ignored.*{Shop:connectionString};", line));
     }
 

@@ -39,6 +39,13 @@ public sealed class DefaultsLevelTests : IDisposable
     }
 
     [Fact]
+    public void The_test_assembly_carries_the_level_of_its_project()
+    {
+        Assert.Equal("2", BuiltLevel.Find([typeof(Topology).Assembly, typeof(DefaultsLevelTests).Assembly]));
+        Assert.Null(BuiltLevel.Find([typeof(Topology).Assembly]));
+    }
+
+    [Fact]
     public void A_setting_wins_over_a_level_from_a_later_source()
     {
         _configuration.WithFile("""{ "tests": { "afterCrash": "FailFast" } }""")

@@ -34,6 +34,33 @@ public sealed class FixtureObjectTests
     });
 
     [Fact]
+    public Task A_seeded_key_is_copied_into_the_entity_of_each_fixture() => CheckAsync<WithEntity>(sharesServers: true, fixture =>
+    {
+        Assert.Equal($"{fixture.Ann.Email} at {fixture.Ann.Home.Street}", fixture.Row);
+        Assert.Equal([1, 2, 3], [fixture.Ann.Id, fixture.Others[0].Id, fixture.Pair.Customer.Id]);
+        Assert.Same(fixture.Order, Assert.Single(fixture.Ann.Orders));
+        Assert.Same(fixture.Ann, fixture.Order!.Customer);
+        return fixture.Ann;
+    });
+
+    [Fact]
+    public async Task A_later_fixture_gets_what_the_seed_has_left_in_a_counter_and_a_service_that_uses_its_own()
+    {
+        await using var tests = new TestSeries<WithCounter>(() => new(), Library.CreateRun(InferenceMode.On));
+        await tests.RunAsync(() => Task.Run(() => tests.Fixture.Service!.Send()));
+        await using var second = tests.Create(() => new());
+
+        await tests.RunAsync(() => Task.Run(() => second.Service!.Send()), [second]);
+
+        Assert.Same(tests.Fixture.Topology, second.Topology);
+        Assert.Equal([2, 2], [tests.Fixture.Counter.Count, second.Counter.Count]);
+    }
+
+    [Fact]
+    public Task A_counter_that_assigned_code_uses_stays_with_its_fixture() =>
+        CheckAsync<WithCountingCode>(sharesServers: false, fixture => fixture.Counter);
+
+    [Fact]
     public async Task Assigned_properties_are_copied_to_equal_fixtures_also_after_a_crash()
     {
         await using var tests = new TestSeries<Stateful>(() => new(), Library.CreateRun(InferenceMode.On));
@@ -54,7 +81,8 @@ public sealed class FixtureObjectTests
     private static async Task CheckAsync<TFixture>(bool sharesServers, Func<TFixture, object?> getObject)
         where TFixture : Library, new()
     {
-        await using var tests = new TestSeries<TFixture>(() => new(), Library.CreateRun(InferenceMode.On));
+        var warnings = new List<string>();
+        await using var tests = new TestSeries<TFixture>(() => new(), Library.CreateRun(InferenceMode.On, warnings.Add));
         await using var second = tests.Create(() => new());
 
         var (_, problems) = await tests.TryRunAsync(
@@ -63,6 +91,7 @@ public sealed class FixtureObjectTests
         Assert.Empty(problems);
         Assert.All([tests.Fixture, second], fixture => Assert.NotNull(getObject(fixture)));
         Assert.NotSame(getObject(tests.Fixture), getObject(second));
+        Assert.Equal(sharesServers ? 0 : 1, warnings.Count(line => line.Contains("starts its own servers", StringComparison.Ordinal)));
     }
 
     private static async Task CheckWarningAsync<TFixture>(Func<TFixture, object?> getObject)
@@ -103,6 +132,72 @@ public sealed class FixtureObjectTests
     }
 
     private sealed record User(Guid Id, string Name, List<string> Roles);
+
+    private sealed record Address(string Street);
+
+    private sealed class Customer
+    {
+        public int Id { get; set; }
+
+        public string Email { get; } = $"{Guid.NewGuid()}";
+
+        public Address Home { get; } = new($"{Guid.NewGuid()}");
+
+        public ICollection<Order> Orders { get; } = new HashSet<Order>();
+    }
+
+    private sealed record Order(Customer Customer);
+
+    private sealed class WithEntity : Library
+    {
+        public Customer Ann { get; } = new();
+
+        public Customer[] Others { get; } = [new()];
+
+        public (Customer Customer, int Rank) Pair { get; } = (new(), 1);
+
+        public Order? Order { get; private set; }
+
+        public string? Row { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken)
+        {
+            (Ann.Id, Others[0].Id, Pair.Customer.Id) = (1, 2, 3);
+            Ann.Orders.Add(Order = new Order(Ann));
+            Row = $"{Ann.Email} at {Ann.Home.Street}";
+            return Task.CompletedTask;
+        }
+    }
+
+    private sealed class Counter
+    {
+        public int Count { get; set; }
+    }
+
+    private sealed class CountingService(Counter counter)
+    {
+        public void Send() => counter.Count++;
+    }
+
+    private sealed class WithCounter : Library
+    {
+        public Counter Counter { get; } = new();
+
+        public CountingService? Service { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            Task.Run((Service = new CountingService(Counter)).Send, cancellationToken);
+    }
+
+    private sealed class WithCountingCode : Library
+    {
+        public Counter Counter { get; } = new();
+
+        public Action? Send { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            Task.Run(Send = new CountingService(Counter).Send, cancellationToken);
+    }
 
     private sealed class Mailer
     {

@@ -17,7 +17,7 @@ internal sealed class ArmadilloConfiguration
 
     private readonly IReadOnlyList<RegisteredSection> _sections;
     private readonly IConfiguration? _values;
-    private readonly IReadOnlyCollection<string> _keysFromLevel = [];
+    private readonly List<IConfiguration> _givenInCode = [];
 
     /// <exception cref="ConfigurationException">A key or variable is unknown, or its value cannot be used.</exception>
     public ArmadilloConfiguration(
@@ -42,16 +42,17 @@ internal sealed class ArmadilloConfiguration
         foreach (var (configuration, sourceName) in registeredConfigurations)
         {
             values.Add(configuration, sourceName, Environment.CurrentDirectory);
+            _givenInCode.Add(configuration);
         }
 
         values.AddVariables(environment.Variables);
         var level = ReadLevel(values, environment);
-        _keysFromLevel = values.AddDefaults(levelDefaults.Where(row => row.Level <= level));
+        values.AddDefaults(levelDefaults.Where(row => row.Level <= level));
         _values = new ConfigurationBuilder().AddInMemoryCollection(values.Build()).Build();
     }
 
-    /// <summary>Returns whether a setting has its value from the level of defaults, because no other source sets it.</summary>
-    public bool IsFromLevel(string key) => _keysFromLevel.Contains(key);
+    /// <summary>Returns whether a setting has a value that no configuration in code has given to this container.</summary>
+    public bool IsInherited(string key) => _values?[key] is not null && _givenInCode.TrueForAll(given => given[key] is null);
 
     /// <summary>Returns whether <see cref="Bind"/> may change an object.</summary>
     public bool HasSectionFor(object target) => _sections.Any(section => section.TargetType.IsInstanceOfType(target));
@@ -133,6 +134,6 @@ internal sealed record ConfigurationEnvironment(string BaseDirectory, IConfigura
     public static ConfigurationEnvironment FromCurrentProcess() => new(
         AppContext.BaseDirectory, new ConfigurationBuilder().AddEnvironmentVariables(ArmadilloConfiguration.VariablePrefix).Build())
     {
-        ProjectLevel = AppContext.GetData("Armadillo.Testing.Defaults") as string,
+        ProjectLevel = BuiltLevel.OfCurrentProcess,
     };
 }

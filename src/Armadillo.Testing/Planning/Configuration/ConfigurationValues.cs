@@ -72,10 +72,8 @@ internal sealed class ConfigurationValues(ConfigurationKeys keys)
         keys.Find(path) is var (key, _) && _values.Remove(key, out var setting) ? setting : null;
 
     /// <summary>Fills in the settings that no source has set. Of two rows for a setting, that of the higher level wins.</summary>
-    /// <returns>The keys of those settings.</returns>
-    public List<string> AddDefaults(IEnumerable<LevelDefault> rows)
+    public void AddDefaults(IEnumerable<LevelDefault> rows)
     {
-        var added = new List<string>();
         foreach (var row in rows.OrderByDescending(row => row.Level))
         {
             var settingDescription = $"The key '{row.Key}' in the defaults of level {row.Level}";
@@ -83,13 +81,11 @@ internal sealed class ConfigurationValues(ConfigurationKeys keys)
             {
                 Problems.Add($"{settingDescription} is not a setting with a single value.");
             }
-            else if (_values.TryAdd(key, (row.Value, settingDescription)))
+            else
             {
-                added.Add(key.Path);
+                _values.TryAdd(key, (row.Value, settingDescription));
             }
         }
-
-        return added;
     }
 
     /// <summary>Returns all values, each in the form that its type's converter reads.</summary>

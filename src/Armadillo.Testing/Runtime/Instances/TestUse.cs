@@ -31,6 +31,9 @@ internal sealed class TestUse(string topology)
 
     public Visitors Visitors { get; } = new();
 
+    /// <summary>The set-ups that may know the address. They excuse no leftover unless they become visitors.</summary>
+    public Visitors Bystanders { get; } = new();
+
     public SharedChanges SharedChanges { get; } = new();
 
     /// <summary>The test and the reason for which a fresh topology has replaced this one; null before that.</summary>

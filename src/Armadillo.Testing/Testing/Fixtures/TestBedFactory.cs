@@ -200,9 +200,9 @@ internal static class TestBedFactory
     private static void ApplyAssumptions(TestBed testBed, AssemblyRun? assemblyRun)
     {
         var configuration = testBed.Services.GetRequiredService<ArmadilloConfiguration>();
-        if (assemblyRun is { RequiresDeclarations: false } && configuration.IsFromLevel($"Tests:{nameof(TestOptions.Inference)}"))
+        if (assemblyRun is { RequiresDeclarations: false } && configuration.IsInherited($"Tests:{nameof(TestOptions.Inference)}"))
         {
-            // The services of the assembly have overridden the level, and a fixture does not see those.
+            // The services of the assembly have overridden the common value, and a fixture does not see those.
             testBed.Options.Inference = InferenceMode.On;
         }
 

@@ -27,6 +27,7 @@ public sealed class ApplicationWatch
     private readonly Dictionary<string, FixtureServer> _drivers;
     private readonly ForeignServerRules _rules;
     private readonly ConcurrentDictionary<ObservedConnection, ForeignUse?> _verdicts = [];
+    private readonly ConditionalWeakTable<ConfiguredValue, StrongBox<ForeignUse?>> _valueVerdicts = [];
     private readonly List<FixtureServer> _unusedBeforeStart;
     private ImmutableList<ForeignUse> _findings = [];
     private volatile bool _areServicesUsed;
@@ -68,7 +69,9 @@ public sealed class ApplicationWatch
     }
 
     /// <summary>Checks a value that is being read from the configuration.</summary>
-    /// <param name="findValue">Returns the value, or null for none. The reads of this function are not checked.</param>
+    /// <param name="findValue">
+    /// Returns the value, or null for none. The same object is judged only once. The reads of this function are not checked.
+    /// </param>
     /// <exception cref="InvalidOperationException">The value leads to a foreign server, and the options forbid that.</exception>
     public void CheckRead(Func<ConfiguredValue?> findValue)
     {
@@ -80,7 +83,7 @@ public sealed class ApplicationWatch
         using var reading = ConfigurationReads.Begin();
         HookBoundary.Run("check a value in the configuration of an application", () =>
         {
-            if (findValue() is { } value && _rules.FindUse(value) is { } use)
+            if (findValue() is { } value && Judge(value) is { } use)
             {
                 Report(use, canRefuse: true);
             }
@@ -206,6 +209,9 @@ public sealed class ApplicationWatch
             Warn(use.Message);
         }
     }
+
+    private ForeignUse? Judge(ConfiguredValue value) =>
+        _valueVerdicts.GetOrAdd(value, static (read, rules) => new StrongBox<ForeignUse?>(rules.FindUse(read)), _rules).Value;
 
     private void Remove()
     {

@@ -45,19 +45,20 @@ public static class RecordingAssertions
     {
         ArgumentNullException.ThrowIfNull(recording);
         var content = recording.Content;
-        if (content.Context.OpenRequests is null)
+        if (content.Context.Leaks is not { } search)
         {
             throw new InvalidOperationException("The hits of a failure point do not show what is left open. Use RecordRequestsAsync.");
         }
 
         recording.CheckDoubts();
-        if (content.Context.OpenRequests.Count > 0)
+        var leaks = search.GetAwaiter().GetResult();
+        if (leaks.Requests.Count > 0)
         {
             throw new RequestAssertionException(
-                recording.Describe("The action has left a transaction open:", content.OpenEntries, requests: null));
+                recording.Describe("The action has left a transaction open:", content.ListOpenEntries(leaks), requests: null));
         }
 
-        if (content.Context.LeakedConnectionCount is > 0 and var count)
+        if (leaks.ConnectionCount is > 0 and var count)
         {
             var heading = string.Create(
                 CultureInfo.InvariantCulture, $"The action has not returned {count} of its connections to the pool.");

@@ -23,8 +23,7 @@ internal sealed class ActionRecorder : IDisposable
     private readonly RecordingObserver _observer;
     private readonly LateRequests _lateRequests;
     private readonly PooledConnections _pools;
-    private HashSet<ObservedRequest> _openRequests = [];
-    private long _leakedConnectionCount;
+    private Task<Leaks>? _leaks;
 
     public ActionRecorder(TopologyLinks links, RecordingScope scope, RecordingSettings settings)
     {
@@ -63,11 +62,21 @@ internal sealed class ActionRecorder : IDisposable
                 await WaitForTransactionOriginsAsync().ConfigureAwait(false);
             }
 
-            await FindLeaksAsync(hasApplication: hosts.Count > 0).ConfigureAwait(false);
+            _action.StopFindingLines();
         }
-        finally
+        catch
         {
             await _links.RemoveObserverAsync(_observer).ConfigureAwait(false);
+            throw;
+        }
+
+        // Beside an application, the search takes up to a second. Unless the recording is detailed, only an assertion waits for that.
+        var hasApplication = hosts.Count > 0 || ListConnections().Exists(connection => !connection.Target.IsForTests);
+        var outlastsRecording = hasApplication && !_settings.IsDetailed;
+        _leaks = FindLeaksAsync(hasApplication, outlastsRecording);
+        if (!outlastsRecording)
+        {
+            await _leaks.ConfigureAwait(false);
         }
     }
 
@@ -79,14 +88,20 @@ internal sealed class ActionRecorder : IDisposable
             Settings = _settings,
             Omissions = _observer.Omissions,
             Functions = functions,
-            OpenRequests = _openRequests,
-            LeakedConnectionCount = _leakedConnectionCount,
+            Leaks = _leaks,
         };
         return RecordingReader.ReadLater(ListAttributedRequests(), Kept, secrets, context);
     }
 
+    /// <summary>Stops listening, as soon as the search for leaks has ended.</summary>
     public void Dispose()
     {
+        if (_leaks is { IsCompleted: false } search)
+        {
+            search.ConfigureAwait(false).GetAwaiter().OnCompleted(Dispose);
+            return;
+        }
+
         _pools.Dispose();
         _senders.Dispose();
     }
@@ -153,30 +168,54 @@ internal sealed class ActionRecorder : IDisposable
     }
 
     /// <summary>A web application disposes the services of a request after its response, and only that may end a transaction.</summary>
-    private async Task FindLeaksAsync(bool hasApplication)
+    private async Task<Leaks> FindLeaksAsync(bool hasApplication, bool outlastsRecording)
     {
-        var requests = ListAttributedRequests().Where(request => request.Sender.Origin != WorkOrigin.Background)
-            .Select(request => request.Observed).ToList();
-        _leakedConnectionCount = long.MaxValue;
-        if (!HasLeak())
+        try
         {
-            return;
-        }
+            var requests = ListAttributedRequests().FindAll(request => request.Sender.Origin != WorkOrigin.Background);
+            var observed = requests.ConvertAll(request => request.Observed);
+            var first = ReadLeaks(observed, maxConnectionCount: long.MaxValue);
+            if (first.IsEmpty)
+            {
+                return first;
+            }
 
-        await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
-        if (HasLeak() && (hasApplication || ListConnections().Exists(connection => !connection.Target.IsForTests)))
+            await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
+            var leaks = first;
+            if (HasLeak() && hasApplication)
+            {
+                await WaitWhileAsync(HasLeak).ConfigureAwait(false);
+            }
+
+            var undone = outlastsRecording ? FindUndoneByTest(requests, first) : [];
+            return leaks with { Requests = leaks.Requests.Union(undone).ToHashSet() };
+
+            bool HasLeak()
+            {
+                leaks = ReadLeaks(observed, leaks.ConnectionCount);
+                return !leaks.IsEmpty;
+            }
+        }
+        finally
         {
-            await WaitWhileAsync(HasLeak).ConfigureAwait(false);
+            await _links.RemoveObserverAsync(_observer).ConfigureAwait(false);
         }
+    }
 
-        bool HasLeak()
-        {
-            _openRequests = _links.Invoke(() => OpenTransactions.Find(requests, _observer.NearbyTransactionRequests)) ?? [];
+    private Leaks ReadLeaks(List<ObservedRequest> requests, long maxConnectionCount)
+    {
+        var open = _links.Invoke(() => OpenTransactions.Find(requests, _observer.NearbyTransactionRequests)) ?? [];
 
-            // The counters do not say who holds a connection.
-            _leakedConnectionCount = _observer.HasSeenWorker ? 0 : Math.Min(_leakedConnectionCount, _pools.CountAdded());
-            return _openRequests.Count > 0 || _leakedConnectionCount > 0;
-        }
+        // The counters do not say who holds a connection.
+        return new Leaks(open, _observer.HasSeenWorker ? 0 : Math.Min(maxConnectionCount, _pools.CountAdded()));
+    }
+
+    /// <summary>A test that goes on during the search may roll back what its own code has left open.</summary>
+    private List<ObservedRequest> FindUndoneByTest(List<KeptRequest> requests, Leaks leaks)
+    {
+        var own = requests.Where(request => request.IsTraced && request.Sender.HttpRequest is null or 0)
+            .Select(request => request.Observed).Where(leaks.Requests.Contains);
+        return _links.Invoke(() => OpenTransactions.FindRolledBack(own, _observer.NearbyTransactionRequests).ToList()) ?? [];
     }
 
     private List<ConnectionTap> ListConnections() => _links.Invoke(() => _links.Taps.FindAll(_observer.Covers)) ?? [];

@@ -8,6 +8,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
 {
     private IReadOnlyList<(ILeftoverCheck Check, IReadOnlyCollection<string> Items)> _itemsBefore = [];
     private Func<List<string>> _listVisitors = static () => [];
+    private Func<List<string>> _listBystanders = static () => [];
 
     /// <summary>Returns whether tests with exclusive access are checked. On servers that others run, new items may be theirs.</summary>
     public static bool AreChecked(TestBed testBed) =>
@@ -20,6 +21,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         if (!lease.IsShared && AreChecked(lease.TestBed))
         {
             _listVisitors = lease.Topology.Parts.Use.Visitors.Watch();
+            _listBystanders = lease.Topology.Parts.Use.Bystanders.Watch();
             _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken)
                 .ConfigureAwait(false);
         }
@@ -124,7 +126,8 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
             }
         }
 
-        var advice = leftovers.Select(leftover => leftover.Check.Advice).OfType<string>().Distinct();
+        var advice = leftovers.Select(leftover => leftover.Check.Advice).OfType<string>().Distinct()
+            .Concat(_listBystanders().Select(name => $"If {name} has created them, let it read the address from the fixture."));
         var problem = new TestLeftoversException(lease.Topology.Name, [.. leftovers.Select(item => item.ToString())], notRemoved, advice);
         lease.Topology.Events.Append(new Note(problem.Message));
 

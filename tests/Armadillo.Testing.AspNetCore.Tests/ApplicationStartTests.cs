@@ -44,9 +44,9 @@ public sealed class ApplicationStartTests
     [Fact]
     public async Task An_argument_that_the_application_takes_for_a_file_is_explained_without_its_value()
     {
-        ScriptedProgram.HostBuilderScript.Value = args =>
-            Host.CreateDefaultBuilder().ConfigureAppConfiguration(sources => sources.AddJsonFile(string.Concat(args)));
-        await using var shop = new Scripted([]) { UsesHostBuilder = true };
+        ScriptedProgram.HostBuilderScript.Value = args => Host.CreateDefaultBuilder().ConfigureAppConfiguration(
+            sources => sources.AddJsonFile(args.Single(text => text.StartsWith("--Mail", StringComparison.Ordinal))));
+        await using var shop = new Scripted { UsesHostBuilder = true };
         shop.Settings["Mail"] = "Password=hunter2";
 
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.StartAsync());

@@ -21,12 +21,10 @@ public sealed class NameCollisionTests
 
         namespace Shop.Services
         {
-            using Microsoft.Extensions.DependencyInjection;
-
             public enum Verdict { Pass, Fail }
             public static class Registration
             {
-                public static IServiceCollection AddArmadillo(this IServiceCollection services, string name = "") => services;
+                public static object AddArmadillo(this System.Collections.IEnumerable services, string name = "") => services;
             }
         }
 
@@ -98,9 +96,9 @@ public sealed class NameCollisionTests
     [InlineData("Services", "services?.AddArmadillo()")]
     [InlineData("Services", "Get(default(Topology)).AddArmadillo()")]
     [InlineData("Blocks", "services.AddArmadillo()")]
-    public void A_call_that_an_import_takes_away_is_reported(string import, string call) => Assert.Matches(
+    public void A_call_that_an_import_takes_away_or_makes_ambiguous_is_reported(string import, string call) => Assert.Matches(
         $@"ARMADILLO008: .* from Shop\.{import}\.Registration\.AddArmadillo.*<ArmadilloExcludedUsings>Armadillo\.Testing<",
-        Assert.Single(Compile([WriteCall($"using Shop.{import};", call)])));
+        Compile([WriteCall($"using Shop.{import};", call)])[^1]);
 
     [Theory]
     [InlineData("", "services.AddArmadillo()")]

@@ -68,7 +68,7 @@ internal sealed class FieldCopier : PreparationRecorder
             }
 
             var objects = new SeededObjects(objectsBefore, objectsAfter);
-            return objects.CanBeRepeated && kept.Select(state => state.Value).All(objects.FindSeeded()) ? objects : null;
+            return objects.CanBeRepeated && objects.AreSeeded(kept.Select(state => state.Value)) ? objects : null;
         }
 
         bool TryRepeatSeed(object other)

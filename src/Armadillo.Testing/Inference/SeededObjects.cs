@@ -28,11 +28,11 @@ internal sealed class SeededObjects
     /// <summary>Whether every changed object can be written, and every new object that leads to one can be created again.</summary>
     public bool CanBeRepeated => _affected.All(item => _before.Find(item) is null ? CanCreate(item) : CanRepeatChange(item));
 
-    /// <summary>Returns whether a value leads to an object with a changed field. In a fake, usually only a list of calls grows.</summary>
-    public Func<object?, bool> FindSeeded()
+    /// <summary>Returns whether each value has changed, or leads to a changed field. In a fake, usually only an inner list grows.</summary>
+    public bool AreSeeded(IEnumerable<object?> values)
     {
         var holders = _after.FindHolders(_changed.Where(item => item is not IEnumerable));
-        return value => value is not null && holders.Contains(value);
+        return values.All(value => value is not null && (_changed.Contains(value) || holders.Contains(value)));
     }
 
     /// <summary>Repeats the changes.</summary>
@@ -108,7 +108,7 @@ internal sealed class SeededObjects
         private readonly Dictionary<object, bool> _areAlike = new(ReferenceEqualityComparer.Instance);
 
         /// <summary>Finds the counterparts of an object and of its parts.</summary>
-        /// <returns>False if they differ, as with random values from a constructor. The servers have the values of the first.</returns>
+        /// <returns>False if they differ, as when tests have changed them before a crash.</returns>
         public bool Pair(object? first, object? own)
         {
             if (seed._before.Find(first) is not { } content)

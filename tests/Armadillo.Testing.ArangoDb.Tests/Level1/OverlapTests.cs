@@ -191,7 +191,7 @@ public sealed class OverlapTests : IAsyncLifetime
         return group;
     }
 
-    private byte[] ReadCredentials() => Encoding.UTF8.GetBytes($"{Database.UserName}:{Database.Password}");
+    private byte[] ReadCredentials() => Encoding.UTF8.GetBytes($"{Database.User}:{Database.Password}");
 
     private SetUpScope BeginClass(SetUpScope group, SetUpAccess access)
     {

@@ -30,7 +30,7 @@ public sealed class ArgumentTests
     private static async Task<string?> ReadAsync(Func<string[], IHostBuilder> createHostBuilder)
     {
         ScriptedProgram.HostBuilderScript.Value = createHostBuilder;
-        await using var shop = new Scripted([]) { UsesHostBuilder = true, IsLevel1 = true };
+        await using var shop = new Scripted { UsesHostBuilder = true, IsLevel1 = true };
         shop.Settings["ConnectionStrings:Notes"] = "fixture";
         await shop.StartAsync();
         return shop.Services.GetRequiredService<IConfiguration>()["Early"];

@@ -36,7 +36,6 @@ public sealed class FixtureObjectTests
     [Fact]
     public Task A_seeded_key_is_copied_into_the_entity_of_each_fixture() => CheckAsync<WithEntity>(sharesServers: true, fixture =>
     {
-        Assert.Equal($"{fixture.Ann.Email} at {fixture.Ann.Home.Street}", fixture.Row);
         Assert.Equal([1, 2, 3], [fixture.Ann.Id, fixture.Others[0].Id, fixture.Pair.Customer.Id]);
         Assert.Same(fixture.Order, Assert.Single(fixture.Ann.Orders));
         Assert.Same(fixture.Ann, fixture.Order!.Customer);
@@ -47,13 +46,14 @@ public sealed class FixtureObjectTests
     public async Task A_later_fixture_gets_what_the_seed_has_left_in_a_counter_and_a_service_that_uses_its_own()
     {
         await using var tests = new TestSeries<WithCounter>(() => new(), Library.CreateRun(InferenceMode.On));
-        await tests.RunAsync(() => Task.Run(() => tests.Fixture.Service!.Send()));
+        await using var first = tests.Create(() => new());
+        await tests.RunAsync(() => Task.Run(() => first.Service!.Send()), [first]);
         await using var second = tests.Create(() => new());
 
         await tests.RunAsync(() => Task.Run(() => second.Service!.Send()), [second]);
 
-        Assert.Same(tests.Fixture.Topology, second.Topology);
-        Assert.Equal([2, 2], [tests.Fixture.Counter.Count, second.Counter.Count]);
+        Assert.Same(first.Topology, second.Topology);
+        Assert.Equal([2, 2], [first.Counter.Count, second.Counter.Count]);
     }
 
     [Fact]
@@ -133,15 +133,9 @@ public sealed class FixtureObjectTests
 
     private sealed record User(Guid Id, string Name, List<string> Roles);
 
-    private sealed record Address(string Street);
-
     private sealed class Customer
     {
         public int Id { get; set; }
-
-        public string Email { get; } = $"{Guid.NewGuid()}";
-
-        public Address Home { get; } = new($"{Guid.NewGuid()}");
 
         public ICollection<Order> Orders { get; } = new HashSet<Order>();
     }
@@ -158,13 +152,10 @@ public sealed class FixtureObjectTests
 
         public Order? Order { get; private set; }
 
-        public string? Row { get; private set; }
-
         protected override Task OnStartedAsync(CancellationToken cancellationToken)
         {
             (Ann.Id, Others[0].Id, Pair.Customer.Id) = (1, 2, 3);
             Ann.Orders.Add(Order = new Order(Ann));
-            Row = $"{Ann.Email} at {Ann.Home.Street}";
             return Task.CompletedTask;
         }
     }

@@ -108,14 +108,14 @@ public sealed class DeclarationTests
     [InlineData(InferenceMode.On, Change.Assignment, true)]
     [InlineData(InferenceMode.On, Change.Item, true)]
     [InlineData(InferenceMode.On, Change.Entry, true)]
-    [InlineData(InferenceMode.On, Change.InSet, false)]
+    [InlineData(InferenceMode.On, Change.InSet, true)]
     [InlineData(InferenceMode.On, Change.FixtureInSet, false)]
     [InlineData(InferenceMode.Off, Change.None, true)]
     [InlineData(InferenceMode.Off, Change.Assignment, false)]
     [InlineData(InferenceMode.Off, Change.Item, false)]
     public async Task Equal_fixtures_share_servers_only_if_both_get_what_OnStartedAsync_did(InferenceMode mode, Change change, bool share)
     {
-        await using var tests = new TestSeries<Catalog>(() => new Catalog(change), Library.CreateRun(mode));
+        await using var tests = new TestSeries<Catalog>(() => new Catalog(change), Library.CreateRun(mode, warn: _ => { }));
         await using var second = tests.Create(() => new Catalog(change));
 
         var (_, problems) = await tests.TryRunAsync(

@@ -31,8 +31,10 @@ internal sealed class DefaultImports
         .Select(file => new DefaultImports(file, compilation)).FirstOrDefault();
 
     /// <summary>Returns whether a symbol is one of the types, or a member of one.</summary>
-    public bool Contains(ISymbol? symbol) => symbol is not null && (_types.Contains(symbol.OriginalDefinition) || Contains(symbol.ContainingType));
+    public bool Contains(ISymbol? symbol) =>
+        symbol is not null && (_types.Contains(symbol.OriginalDefinition) || Contains(symbol.ContainingType));
 
     private static INamespaceSymbol? FindNamespace(Compilation compilation, string name) => name.Split('.').Aggregate(
-        (INamespaceSymbol?)compilation.GlobalNamespace, (outer, part) => outer?.GetMembers(part).OfType<INamespaceSymbol>().FirstOrDefault());
+        (INamespaceSymbol?)compilation.GlobalNamespace,
+        (outer, part) => outer?.GetMembers(part).OfType<INamespaceSymbol>().FirstOrDefault());
 }

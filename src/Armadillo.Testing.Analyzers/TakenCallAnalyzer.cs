@@ -52,17 +52,16 @@ public sealed class TakenCallAnalyzer : DiagnosticAnalyzer
 
         public void Check(SyntaxNodeAnalysisContext context)
         {
-            var name = context.Node is MemberAccessExpressionSyntax access ? access.Name : ((MemberBindingExpressionSyntax)context.Node).Name;
+            var name = context.Node is MemberAccessExpressionSyntax access
+                ? access.Name
+                : ((MemberBindingExpressionSyntax)context.Node).Name;
             if (!_names.Contains(name.Identifier.ValueText))
             {
                 return;
             }
 
             var info = context.SemanticModel.GetSymbolInfo(context.Node, context.CancellationToken);
-            var targets = info.CandidateReason is CandidateReason.None or CandidateReason.Ambiguous or CandidateReason.OverloadResolutionFailure
-                ? info.CandidateSymbols.Append(info.Symbol)
-                : [];
-            if (targets.FirstOrDefault(imports.Contains) is not { } ours || !HasRival(context, name))
+            if (info.CandidateSymbols.Append(info.Symbol).FirstOrDefault(imports.Contains) is not { } ours || !HasRival(context, name))
             {
                 return;
             }

@@ -16,7 +16,7 @@ internal static class HostBuilderMethod
 
     /// <param name="application">The assembly of the application.</param>
     /// <param name="values">The values of the fixture.</param>
-    /// <param name="isOnlyIfNeeded">Whether the method gets no arguments unless it loads them as configuration before the fixture's.</param>
+    /// <param name="isOnlyIfNeeded">Whether the method gets no arguments unless it loads them as configuration early.</param>
     /// <returns>Null if the application has no such method, or if the method does not need the arguments or refuses them.</returns>
     public static IHostBuilder? TryCall(Assembly application, Dictionary<string, string> values, bool isOnlyIfNeeded)
     {

@@ -45,7 +45,7 @@ internal sealed class ApplicationLaunch
         return create();
     }
 
-    /// <summary>Arguments keep an application from its own servers. Unless the options demand that, the application may expect none.</summary>
+    /// <summary>Arguments keep an application from foreign servers. Unless the options demand that, it may expect none.</summary>
     public IHostBuilder? TryCreateBuilderWithArguments(Assembly application)
     {
         var isRequired = Watch.Options.FailOnForeignServers;

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
@@ -87,7 +86,8 @@ public sealed class OverlapTests : IAsyncLifetime
         await RunTestUntilAsync(DuringTestAsync(async () =>
         {
             SetUpScope.Follow(() => scope);
-            using var response = await driver.PostAsJsonAsync("/_api/collection", new { name = "rates" });
+            using var body = new StringContent("""{ "name": "rates" }""");
+            using var response = await driver.PostAsync("/_api/collection", body);
             response.EnsureSuccessStatusCode();
         }));
         scope.EndSetUp();

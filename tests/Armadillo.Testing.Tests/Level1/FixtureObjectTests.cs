@@ -1,6 +1,7 @@
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Tests.Baselines;
 using Armadillo.Testing.Tests.Ownership;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Tests.Level1;
 
@@ -175,6 +176,8 @@ public sealed class FixtureObjectTests
         public Counter Counter { get; } = new();
 
         public CountingService? Service { get; private set; }
+
+        protected override void ConfigureServices(IServiceCollection services) => services.UseLevel1();
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
             Task.Run((Service = new CountingService(Counter)).Send, cancellationToken);

@@ -16,7 +16,7 @@ internal static class BuiltLevel
     public static string? OfCurrentProcess { get; } =
         Read(Assembly.GetEntryAssembly()) ?? Find(ListLoadedAssemblies()) ?? AppContext.GetData(Key) as string;
 
-    /// <summary>Returns the level of the assembly that a runner has loaded. One that another assembly refers to is only its helper.</summary>
+    /// <summary>Returns the level of the assembly that a runner has loaded. One that another refers to is only a helper.</summary>
     internal static string? Find(IReadOnlyList<Assembly> loaded)
     {
         return loaded.Where(assembly => Read(assembly) is not null && !IsReferenced(assembly.GetName().Name)).Select(Read).FirstOrDefault();
@@ -29,7 +29,7 @@ internal static class BuiltLevel
     {
         var context = AssemblyLoadContext.GetLoadContext(typeof(BuiltLevel).Assembly)!;
         var assemblies = context == AssemblyLoadContext.Default ? AppDomain.CurrentDomain.GetAssemblies() : context.Assemblies;
-        return [.. assemblies.Where(assembly => !assembly.IsDynamic && !assembly.FullName!.StartsWith("System.", StringComparison.Ordinal))];
+        return [.. assemblies.Where(one => !one.IsDynamic && !one.FullName!.StartsWith("System.", StringComparison.Ordinal))];
     }
 
     private static string? Read(Assembly? assembly)

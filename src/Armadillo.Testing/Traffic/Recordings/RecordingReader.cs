@@ -89,7 +89,8 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
         return new RecordingContent(_entries, _unattributedServers, context)
         {
             Doubts = [.. context.Omissions.ListDoubts(_entries, context.Settings.Options.AllowEmpty)],
-            ListOpenEntries = leaks => [.. _sources.Where(source => leaks.Requests.Contains(source.Request)).Select(source => source.Entry)],
+            ListOpenEntries = leaks =>
+                [.. _sources.Where(source => leaks.Requests.Contains(source.Request)).Select(source => source.Entry)],
         };
     }
 

@@ -177,7 +177,8 @@ public sealed class FixtureObjectTests
 
         public CountingService? Service { get; private set; }
 
-        protected override void ConfigureServices(IServiceCollection services) => services.UseLevel1();
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.PoolSize = 1);
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
             Task.Run((Service = new CountingService(Counter)).Send, cancellationToken);

@@ -99,12 +99,26 @@ public sealed class DesktopEngineTests : ContainerTest
 
     [Fact]
     [Needs("container-engine")]
-    public async Task Faults_of_servers_that_advertise_their_direct_ports_to_drivers_skip_the_test()
+    public async Task A_container_that_needs_a_process_is_refused_before_the_start()
     {
-        var member = new ServerSpec("redis-server", "--port", "{port}") { Container = _shared }.ToInstanceSpec() with
-        {
-            Access = plan => [new("members", string.Join(',', plan.Instances.Select(other => other.PeerPort)))],
-        };
+        var store = new ServerSpec("redis-server", "--port", "{port}") { Name = "store" };
+        var client = new ServerSpec("redis-cli", "-h", "{store:host}", "-p", "{store:port}") { Name = "client", Container = _shared };
+
+        var refusal = await Assert.ThrowsAsync<SpecException>(() => Starter.StartAsync(new SystemSpec(store, client)));
+
+        Assert.Contains("cannot reach the process 'store' at {store:host}", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Needs("container-engine")]
+    public async Task Faults_of_servers_that_advertise_their_direct_ports_to_drivers_skip_the_test(bool redirectsToLeader)
+    {
+        var member = new ServerSpec("redis-server", "--port", "{port}") { Container = _shared }.ToInstanceSpec();
+        member = redirectsToLeader
+            ? member with { AllowsClientLink = true, Leader = Condition.Tcp() }
+            : member with { Access = plan => [new("members", string.Join(',', plan.Instances.Select(other => other.PeerPort)))] };
         var spec = new TopologySpec { Name = "set", Instances = [member with { Name = "a" }, member with { Name = "b" }] };
         await using var topology = await Starter.StartAsync(spec with { AllowLinkFaults = true });
 

@@ -36,7 +36,7 @@ public sealed class LaptopTests
         var scenarios = Checkout.GetTestAssembly("Armadillo.Testing.Desktop.Scenarios");
         var output = await _shell.CheckAsync("dotnet", Laptop, "dotnet", "test", scenarios);
 
-        Assert.Matches("Failed: +0, Passed: +27, Skipped: +0", output);
+        Assert.Matches("Failed: +0, Passed: +28, Skipped: +0", output);
         const string Warning = "[ReplicatedShop] The application has never connected to Copy";
         Assert.Single(output.Split('\n'), line => line.Contains(Warning, StringComparison.Ordinal));
     }

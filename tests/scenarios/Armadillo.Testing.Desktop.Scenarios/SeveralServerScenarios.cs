@@ -48,6 +48,7 @@ public sealed class SeveralServerScenarios(ReplicatedShop shop, ArangoCluster cl
         await AssertSkipsAsync("from Copy to Cache", faults => faults.BlockAsync(cache));
         await AssertSkipsAsync("select Connections.FromTests()", faults => faults.BlockAsync(Database.Instance));
         await AssertSkipsAsync($"to {cluster.DbServers[0].Instance.Name}", faults => faults.BlockAsync(cluster.DbServers[0]));
+        await AssertSkipsAsync("A recording would miss", _ => cluster.DbServers[0].Instance.RecordRequestsAsync(() => Task.CompletedTask));
         await AssertSkipsAsync("cannot join the running containers", _ => cluster.AddDbServerAsync());
     }
 
@@ -61,6 +62,16 @@ public sealed class SeveralServerScenarios(ReplicatedShop shop, ArangoCluster cl
         await client.GetDatabase().StringSetAsync("product", "coffee");
 
         Assert.Equal("coffee", await successor.ExecuteAsync("GET", "product"));
+    }
+
+    [Fact]
+    public async Task The_address_of_a_killed_primary_moves_too()
+    {
+        await Database.FailOverBehindAddressAsync();
+
+        await using var source = NpgsqlDataSource.Create(Database.ConnectionString);
+        await using var command = source.CreateCommand("INSERT INTO orders (product, quantity) VALUES ('tea', 1)");
+        Assert.Equal(1, await command.ExecuteNonQueryAsync());
     }
 
     [Theory]

@@ -58,7 +58,8 @@ public sealed record InstancePlan
 
     /// <summary>
     /// The address at which other instances reach the instance; the same as <see cref="Endpoint"/> without link faults,
-    /// <see langword="null"/> without ports. Among containers that are not on this machine's network, it is always <see cref="Endpoint"/>.
+    /// <see langword="null"/> without ports. It is also <see cref="Endpoint"/> for a container that is not on this machine's network,
+    /// and shares a spec or a placeholder with another one.
     /// </summary>
     public Uri? PeerEndpoint => Upstream?.GetEndpoint(Allocation.PeerPort)
         ?? CreateEndpoint(static allocation => allocation.HasDirectPeers ? allocation.Port : allocation.PeerPort);

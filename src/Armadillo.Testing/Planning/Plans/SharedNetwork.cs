@@ -63,23 +63,62 @@ internal static class SharedNetwork
         ];
     }
 
-    /// <summary>Returns whether tests get the direct port of a server, because their drivers follow what it advertises.</summary>
-    public static bool IsAdvertisedToTests(InstancePlan server) => HasUnreachableLinks(server) && server.Allocation.HasDirectPeers
-        && InstanceConfiguration.ListNumbers(server.Access.Values).Contains(server.Allocation.Port);
+    /// <summary>Returns whether clients learn the direct port of a server: from its connection string, or from a redirect to it.</summary>
+    public static bool IsAdvertisedToTests(InstancePlan server)
+    {
+        if (!HasUnreachableLinks(server) || !server.Allocation.HasDirectPeers)
+        {
+            return false;
+        }
 
-    /// <summary>Skips the test if clients of a server go around its links. The requests of a kit's other servers do not count.</summary>
+        var mayBeLeaderOfEntryPoints = server.Spec is { AllowsClientLink: true, Leader: not null };
+        return mayBeLeaderOfEntryPoints || InstanceConfiguration.ListNumbers(server.Access.Values).Contains(server.Allocation.Port);
+    }
+
+    /// <summary>Skips the test if requests of clients reach a server without passing a link that is watched.</summary>
     /// <param name="spec">The topology.</param>
     /// <param name="instances">All its instances.</param>
     /// <param name="server">The server.</param>
-    /// <param name="subject">What needs to see the requests, as the subject of a sentence.</param>
-    public static void SkipIfClientsAreUnseen(TopologySpec spec, IEnumerable<InstancePlan> instances, InstancePlan server, string subject)
+    /// <param name="watch">What needs to see the requests.</param>
+    public static void SkipIfClientsAreUnseen(
+        TopologySpec spec, IEnumerable<InstancePlan> instances, InstancePlan server, RequestWatch watch)
     {
-        var client = IsAdvertisedToTests(server)
-            ? "drivers, which follow the direct addresses that it advertises"
-            : FindDirectCallers(spec, instances, server).Find(caller => caller.Spec.CreateProtocol is null)?.Spec.Name;
-        if (client is not null)
+        if (IsAdvertisedToTests(server))
         {
-            throw new TestSkippedException($"{subject} would miss the requests to {server.Spec.Name} from {client}: {Reason}. {Remedy}");
+            throw CreateSkip("drivers, which follow the direct addresses that it advertises", Remedy);
+        }
+
+        var callers = FindDirectCallers(spec, instances, server);
+        if (callers.Find(caller => caller.Spec.CreateProtocol is null) is { } application)
+        {
+            throw CreateSkip(application.Spec.Name, Remedy);
+        }
+
+        if (!watch.CoversAllServers && callers.Find(caller => MayForward(spec, caller.Spec, server.Spec)) is { Spec.Name: var proxy })
+        {
+            throw CreateSkip(proxy, $"{Remedy} Or select the requests to the server that the client connects to.");
+        }
+
+        TestSkippedException CreateSkip(string client, string remedy) =>
+            new($"{watch.Subject} would miss the requests to {server.Spec.Name} from {client}: {Reason}. {remedy}");
+    }
+
+    /// <summary>Ensures that no container of the network gets the loopback address of a process, which would lead to itself.</summary>
+    /// <exception cref="SpecException">One does.</exception>
+    public static void ThrowIfProcessIsReferenced(TopologySpec spec, bool hasHostNetwork)
+    {
+        string[] valuesWithHost = ["host", "connectionString"];
+        var problems =
+            from instance in spec.Instances
+            where Contains(instance.Container, hasHostNetwork)
+            from reference in instance.References
+            where valuesWithHost.Contains(reference.Value, StringComparer.OrdinalIgnoreCase)
+            where spec.Instances.Any(server => server is { IsLaunched: true, Container: null } && server.Name == reference.Server)
+            select $"The container of '{instance.Name}' cannot reach the process '{reference.Server}' at {reference}, because it is not on "
+                + "this machine's network, as with Docker Desktop. Run both from images, or both as processes.";
+        if (problems.ToList() is [_, ..] found)
+        {
+            throw new SpecException($"Topology '{spec.Name}'", found);
         }
     }
 
@@ -94,6 +133,10 @@ internal static class SharedNetwork
                 + $"publish a further port of it. {Remedy} A server that the others need not reach can use ContainerNetwork.Topology.");
         }
     }
+
+    /// <summary>A pooler or a coordinator passes on the requests of clients. A replica does not.</summary>
+    private static bool MayForward(TopologySpec spec, InstanceSpec caller, InstanceSpec server) =>
+        IsInPart(FindPart(spec, server.Name), caller.Name) && (server.LeaderGroup is null || caller.LeaderGroup != server.LeaderGroup);
 
     private static bool HasUnreachableLinks(InstancePlan server) => server.Allocation is { IsInSharedNetwork: true, HasPeerLinks: true };
 
@@ -110,3 +153,8 @@ internal static class SharedNetwork
     private static bool RefersTo(InstanceSpec instance, InstanceSpec server) =>
         instance.References.Any(reference => reference.Server == server.Name);
 }
+
+/// <summary>Something that reads the requests to servers.</summary>
+/// <param name="Subject">Its name, as the subject of a sentence.</param>
+/// <param name="CoversAllServers">Whether it also sees the requests to the servers in front of the one in question.</param>
+internal sealed record RequestWatch(string Subject, bool CoversAllServers);

@@ -21,7 +21,7 @@ internal sealed record LinkFaultRequest(
     /// <inheritdoc cref="LinkFault.ResetsOpenConnections"/>
     public bool ResetsOpenConnections { get; init; }
 
-    /// <summary>Whether it moves the address of a server. That is known before the <see cref="Successor"/>.</summary>
+    /// <summary>Whether it is a step in moving the address of a server. That is known before the <see cref="Successor"/>.</summary>
     public bool IsFailover { get; init; }
 
     /// <inheritdoc cref="LinkFault.Successor"/>

@@ -1,5 +1,6 @@
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Links;
+using Armadillo.Testing.Plans;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Injection;
 using Armadillo.Testing.Secrets;
@@ -107,7 +108,7 @@ internal sealed class InstanceFailurePoints : IRequestTarget
 
     public LinkTarget GetLink()
     {
-        _parts.Host.SkipIfClientsAreUnseen(_parts.Instance, "A failure point");
+        _parts.Host.SkipIfClientsAreUnseen(_parts.Instance, new RequestWatch("A failure point", CoversAllServers: false));
         _parts.Host.OpenClientLink(_parts.Instance);
         var links = FindLinksOfTests();
         if (links is null or [{ IsObserved: false }, ..])

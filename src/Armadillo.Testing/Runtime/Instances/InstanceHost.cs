@@ -41,8 +41,8 @@ internal sealed record InstanceHost(string Topology, EventLog Events, Deadlines 
     /// <summary>Gives an instance a link for failure points, if its kit allows that.</summary>
     public required Action<Instance> OpenClientLink { get; init; }
 
-    /// <summary>Skips the test if clients of an instance cannot use its links. The text names what needs to see their requests.</summary>
-    public required Action<Instance, string> SkipIfClientsAreUnseen { get; init; }
+    /// <summary>Skips the test if clients of an instance cannot use its links.</summary>
+    public required Action<Instance, RequestWatch> SkipIfClientsAreUnseen { get; init; }
 
     /// <summary>Set by the topology, which is created after its parts.</summary>
     public IRecordingHost Recordings { get; set; } = null!;

@@ -128,8 +128,8 @@ internal sealed class TopologyParts : IDisposable
     public string ServerDescription => Plan.Spec.ServerDescription ?? string.Join(", ", Plan.Instances.Select(Describe).Distinct(StringComparer.Ordinal));
 
     /// <inheritdoc cref="InstanceHost.SkipIfClientsAreUnseen"/>
-    public void SkipIfClientsAreUnseen(Instance server, string subject) =>
-        SharedNetwork.SkipIfClientsAreUnseen(Plan.Spec, Instances.Select(instance => instance.Plan), server.Plan, subject);
+    public void SkipIfClientsAreUnseen(Instance server, RequestWatch watch) =>
+        SharedNetwork.SkipIfClientsAreUnseen(Plan.Spec, Instances.Select(instance => instance.Plan), server.Plan, watch);
 
     /// <summary>Returns whether containers or drivers are known to reach a server without passing its links.</summary>
     public bool IsReachedDirectly(Instance server) => SharedNetwork.IsAdvertisedToTests(server.Plan)

@@ -31,14 +31,12 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
         return recorder.ToRecording(topology.Parts.Secrets, functions);
     }
 
-    private List<LinkTarget> ListTargets(TopologyLinks links, Instance server)
+    private static List<LinkTarget> ListTargets(TopologyLinks links, Instance server)
     {
         if (server.Plan.Upstream?.Obstacle is { } obstacle)
         {
             throw new InvalidOperationException($"The requests to {server.Name} cannot be recorded, because {obstacle}.");
         }
-
-        topology.Parts.SkipIfClientsAreUnseen(server, "A recording");
 
         // A kit's server may have further ports for other uses.
         var targets = links.Callers.Endpoints.Where(endpoint => endpoint.Name == server.Name).SelectMany(endpoint => endpoint.Targets)
@@ -76,6 +74,8 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
         var targets = new List<LinkTarget>();
         foreach (var instance in chosen ?? topology.Instances)
         {
+            topology.Parts.SkipIfClientsAreUnseen(instance, new("A recording", CoversAllServers: chosen is null));
+
             // The test's call to its application is the action itself.
             var isEntryPoint = chosen is null && Dependents.IsPureClient(topology, instance);
             targets.AddRange(ListTargets(links, instance).Where(target => !(isEntryPoint && target.IsForTests)));

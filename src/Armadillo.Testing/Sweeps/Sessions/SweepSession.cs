@@ -111,7 +111,7 @@ internal sealed class SweepSession : IAsyncDisposable
 
             foreach (var server in topology.Instances)
             {
-                topology.Parts.SkipIfClientsAreUnseen(server, "A sweep");
+                topology.Parts.SkipIfClientsAreUnseen(server, new("A sweep", CoversAllServers: true));
             }
         }
 

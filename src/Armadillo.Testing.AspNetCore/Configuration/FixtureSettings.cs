@@ -26,6 +26,9 @@ internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers
     /// <summary>Whether a start has failed because the application took one of the fixture's values for an argument of its own.</summary>
     public bool HasMisreadArgument { get; set; }
 
+    /// <summary>Whether a start without arguments has failed. The application may read them in a way that no probe shows.</summary>
+    public bool HasFailedWithoutArguments { get; set; }
+
     public static bool IsConnectionString(string key) => key.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 
     public void Keep(string name) => Allow(Prefix + name);

@@ -18,11 +18,13 @@ internal sealed class ApplicationLaunch
     private readonly WrappedFixture _servers;
     private readonly FixtureSettings _settings;
     private readonly RecentLog _log = new();
+    private readonly bool _isCopy;
     private ApplicationConfiguration? _configuration;
     private string[] _argumentKeys = [];
 
     public ApplicationLaunch(WrappedFixture servers, FixtureSettings settings, Type application, bool isCopy)
     {
+        _isCopy = isCopy;
         _servers = servers;
         _settings = settings;
         Watch = servers.Watch(application, isCopy, ListValues);
@@ -55,14 +57,20 @@ internal sealed class ApplicationLaunch
         }
 
         var values = _settings.Resolve();
-        var builder = HostBuilderMethod.TryCall(application, values, isOnlyIfNeeded: !isRequired);
+        var builder = HostBuilderMethod.TryCall(application, values, isOnlyIfNeeded: !isRequired && !_settings.HasFailedWithoutArguments);
         _argumentKeys = builder is null ? [] : [.. values.Keys];
         return builder;
     }
 
-    /// <summary>Replaces an exception that quotes an argument, which may have a password.</summary>
-    public void ThrowIfArgumentWasMisread(Exception error)
+    /// <summary>Lets the next start try the other way. Replaces an exception that quotes an argument, which may have a password.</summary>
+    public void HandleFailure(Exception error)
     {
+        // A test may let a copy fail on purpose.
+        if (!_isCopy)
+        {
+            _settings.HasFailedWithoutArguments = _argumentKeys.Length == 0;
+        }
+
         if (HostBuilderMethod.DescribeMisreadArgument(error, _argumentKeys) is { } message)
         {
             _settings.HasMisreadArgument = true;

@@ -127,7 +127,7 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
         catch (Exception e)
         {
             _launch.Watch.End();
-            _launch.ThrowIfArgumentWasMisread(e);
+            _launch.HandleFailure(e);
             throw;
         }
         finally

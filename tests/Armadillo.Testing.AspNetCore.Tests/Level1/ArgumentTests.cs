@@ -1,3 +1,4 @@
+using Armadillo.Testing.Tests;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -22,6 +23,18 @@ public sealed class ArgumentTests
         return Host.CreateDefaultBuilder(args).ConfigureAppConfiguration(sources => Store(sources, value));
     }));
 
+    [Fact]
+    public async Task An_application_that_cannot_start_without_them_gets_them_at_its_second_start()
+    {
+        ScriptedProgram.HostBuilderScript.Value = args => Host.CreateDefaultBuilder().ConfigureAppConfiguration(
+            sources => Store(sources, args.Single(text => text.StartsWith("--Mail=", StringComparison.Ordinal))));
+        await using var classes = new PooledClasses();
+
+        var shop = await classes.BeginAsync<ParsingByHand>();
+
+        Assert.Equal("--Mail=off", shop.Services.GetRequiredService<IConfiguration>()["Early"]);
+    }
+
     private static void Store(IConfigurationBuilder sources, string? value) => sources.AddInMemoryCollection([new("Early", value)]);
 
     private static IConfigurationBuilder AddOwn(IConfigurationBuilder sources, string[] args) =>
@@ -34,5 +47,15 @@ public sealed class ArgumentTests
         shop.Settings["ConnectionStrings:Notes"] = "fixture";
         await shop.StartAsync();
         return shop.Services.GetRequiredService<IConfiguration>()["Early"];
+    }
+
+    private sealed class ParsingByHand : Scripted
+    {
+        public ParsingByHand()
+        {
+            UsesHostBuilder = true;
+            IsLevel1 = true;
+            Settings["Mail"] = "off";
+        }
     }
 }

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Tests.TestBeds;
@@ -273,7 +274,7 @@ internal sealed class PoolSimulation
 
         public long RequiredMemory => 1;
 
-        public Hints.TimeLoss? FindEngineShortage(int startCount) => null;
+        public TimeLoss? FindEngineShortage(int startCount) => null;
 
         public string? CopyObstacle => null;
 

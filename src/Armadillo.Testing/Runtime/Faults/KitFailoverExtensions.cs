@@ -33,8 +33,8 @@ public static class KitFailoverExtensions
     public static async Task KillSilentlyAsync(this IFaults faults, Instance server)
     {
         ArgumentNullException.ThrowIfNull(server);
-        var request = LinkFaultRequest.Of(server.Connections.Open().Responses(), "drop", "during a kill", static () => new MuteEffect())
-            with { IsFailover = true };
+        var request = LinkFaultRequest.Of(server.Connections.Open().Responses(), "drop", "during a kill", static () => new MuteEffect());
+        request = request with { IsFailover = true };
         (await TopologyFaults.From(faults).ApplyAsync(request, CancellationToken.None).ConfigureAwait(false)).AllowNoEffect();
         await server.KillAsync().ConfigureAwait(false);
     }

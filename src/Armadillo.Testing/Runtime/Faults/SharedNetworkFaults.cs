@@ -1,4 +1,3 @@
-using Armadillo.Testing.Links;
 using Armadillo.Testing.Plans;
 
 namespace Armadillo.Testing.Faults;

@@ -159,8 +159,8 @@ internal sealed class TopologyFaults : IFaults
                 $"Only the reset undoes a failover of {server.Name}. Use a fixture without TestsShareData for this test.");
         }
 
-        var request = LinkFaultRequest.Of(server.Connections, "failover", detail: null, static () => throw new UnreachableException())
-            with { IsFailover = true };
+        var request = LinkFaultRequest.Of(server.Connections, "failover", detail: null, static () => throw new UnreachableException());
+        request = request with { IsFailover = true };
         var links = GetLinks(request);
         var address = GetFirstPort(links, server);
         if (links.Faults.FirstOrDefault(fault => fault.Moves(address)) is { } earlier)

@@ -23,11 +23,8 @@ internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers
     /// <summary>Changes whenever the user allows something.</summary>
     public int AllowedCount => _allowed.Count;
 
-    /// <summary>Whether a start has failed because the application took one of the fixture's values for an argument of its own.</summary>
+    /// <summary>Whether the application takes the fixture's values for arguments of its own, and so gets none.</summary>
     public bool HasMisreadArgument { get; set; }
-
-    /// <summary>Whether a start without arguments has failed. The application may read them in a way that no probe shows.</summary>
-    public bool HasFailedWithoutArguments { get; set; }
 
     public static bool IsConnectionString(string key) => key.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 

@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 
 namespace Armadillo.Testing.AspNetCore.Configuration;
@@ -11,23 +10,14 @@ namespace Armadillo.Testing.AspNetCore.Configuration;
 /// </summary>
 internal static class HostBuilderMethod
 {
-    /// <summary>The command-line provider of the configuration throws when it loads a short switch that has no mapping.</summary>
-    private const string Probe = "-armadillo=probe";
+    public const string Remedy = "To pass none, override CreateHostBuilder in the fixture, and return Program.CreateHostBuilder([]).";
 
-    /// <param name="application">The assembly of the application.</param>
-    /// <param name="values">The values of the fixture.</param>
-    /// <param name="isOnlyIfNeeded">Whether the method gets no arguments unless it loads them as configuration early.</param>
-    /// <returns>Null if the application has no such method, or if the method does not need the arguments or refuses them.</returns>
-    public static IHostBuilder? TryCall(Assembly application, Dictionary<string, string> values, bool isOnlyIfNeeded)
+    /// <returns>Null if the application has no such method, or refuses the arguments.</returns>
+    public static IHostBuilder? TryCall(Assembly application, Dictionary<string, string> values)
     {
         const BindingFlags PublicStatic = BindingFlags.Public | BindingFlags.Static | BindingFlags.DeclaredOnly;
         var method = application.EntryPoint?.DeclaringType?.GetMethod("CreateHostBuilder", PublicStatic, [typeof(string[])]);
         if (method is null || !method.ReturnType.IsAssignableTo(typeof(IHostBuilder)))
-        {
-            return null;
-        }
-
-        if (isOnlyIfNeeded && !LoadsArgumentsEarly(method, values))
         {
             return null;
         }
@@ -58,55 +48,27 @@ internal static class HostBuilderMethod
     /// <summary>Returns the messages of an error without the values of the arguments; null if they quote no argument.</summary>
     public static string? DescribeMisreadArgument(Exception error, IEnumerable<string> keys)
     {
+        var text = ListMessages(error);
+        var hidden = keys.Aggregate(text, (rest, key) => Regex.Replace(rest, $"(?i)(?<=-{Regex.Escape(key)}=)[^'\n]*", "…"));
+        return hidden == text
+            ? null
+            : $"{hidden}\nCreateHostBuilder has got the fixture's values as arguments, and the application takes them for its own. "
+                + Remedy;
+    }
+
+    /// <summary>Returns the messages of an error and of its causes.</summary>
+    public static string ListMessages(Exception error)
+    {
         var messages = new List<string>();
         for (var cause = error; cause is not null; cause = cause.InnerException)
         {
             messages.Add($"{cause.GetType().Name}: {cause.Message}");
         }
 
-        var text = string.Join('\n', messages);
-        var hidden = keys.Aggregate(text, (rest, key) => Regex.Replace(rest, $"(?i)(?<=-{Regex.Escape(key)}=)[^'\n]*", "…"));
-        return hidden == text
-            ? null
-            : $"{hidden}\nCreateHostBuilder has got the fixture's values as arguments, and the application takes them for its own. "
-                + "To pass none, override CreateHostBuilder in the fixture, and return Program.CreateHostBuilder([]).";
-    }
-
-    /// <summary>
-    /// Runs the method and its configuration callbacks on a builder that never becomes a host. An application that loads its arguments
-    /// there gets an exception before it can use a value.
-    /// </summary>
-    private static bool LoadsArgumentsEarly(MethodInfo method, Dictionary<string, string> values)
-    {
-        string[] arguments = [Probe];
-        try
-        {
-            var builder = (IHostBuilder?)method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [arguments], null);
-
-            // The builder itself loads the arguments first, for the settings of the host.
-            arguments[0] = "";
-            builder?.UseEnvironment(Environments.Development).UseContentRoot(AppContext.BaseDirectory)
-                .ConfigureHostConfiguration(sources => sources
-                    .AddInMemoryCollection([.. values!, new("hostBuilder:reloadConfigOnChange", "false")])
-                    .Add(new LastSource(onLoad: () => arguments[0] = Probe)))
-                .ConfigureAppConfiguration(static (_, _) => throw new OperationCanceledException())
-                .Build().Dispose();
-            return false;
-        }
-        catch (Exception e)
-        {
-            return e.GetBaseException() is FormatException { Source: "Microsoft.Extensions.Configuration.CommandLine" };
-        }
+        return string.Join('\n', messages);
     }
 
     private static string Write(string key, string? value) => $"--{key}={value}";
 
     private sealed record Call(string[] Keys, string[] Arguments);
-
-    private sealed class LastSource(Action onLoad) : ConfigurationProvider, IConfigurationSource
-    {
-        public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
-
-        public override void Load() => onLoad();
-    }
 }

@@ -18,13 +18,11 @@ internal sealed class ApplicationLaunch
     private readonly WrappedFixture _servers;
     private readonly FixtureSettings _settings;
     private readonly RecentLog _log = new();
-    private readonly bool _isCopy;
     private ApplicationConfiguration? _configuration;
     private string[] _argumentKeys = [];
 
     public ApplicationLaunch(WrappedFixture servers, FixtureSettings settings, Type application, bool isCopy)
     {
-        _isCopy = isCopy;
         _servers = servers;
         _settings = settings;
         Watch = servers.Watch(application, isCopy, ListValues);
@@ -50,36 +48,46 @@ internal sealed class ApplicationLaunch
     /// <summary>Arguments keep an application from foreign servers. Unless the options demand that, it may expect none.</summary>
     public IHostBuilder? TryCreateBuilderWithArguments(Assembly application)
     {
-        var isRequired = Watch.Options.FailOnForeignServers;
-        if (!isRequired && _settings.HasMisreadArgument)
+        if (_settings.HasMisreadArgument)
         {
             return null;
         }
 
         var values = _settings.Resolve();
-        var builder = HostBuilderMethod.TryCall(application, values, isOnlyIfNeeded: !isRequired && !_settings.HasFailedWithoutArguments);
+        var builder = HostBuilderMethod.TryCall(application, values);
         _argumentKeys = builder is null ? [] : [.. values.Keys];
+        if (_argumentKeys.Length > 0 && !Watch.Options.FailOnForeignServers)
+        {
+            Watch.FailureHint = "CreateHostBuilder has got the fixture's values as arguments, which matters if the application reads its "
+                + $"arguments. {HostBuilderMethod.Remedy}";
+        }
+
         return builder;
     }
 
-    /// <summary>Lets the next start try the other way. Replaces an exception that quotes an argument, which may have a password.</summary>
-    public void HandleFailure(Exception error)
+    /// <summary>Returns whether the start has failed because of an argument, and may be repeated without any.</summary>
+    public bool TryWithdrawArguments(Exception error)
     {
-        // A test may let a copy fail on purpose.
-        if (!_isCopy)
+        if (Watch.Options.FailOnForeignServers || HostBuilderMethod.DescribeMisreadArgument(error, _argumentKeys) is null)
         {
-            _settings.HasFailedWithoutArguments = _argumentKeys.Length == 0;
+            return false;
         }
 
+        _settings.HasMisreadArgument = true;
+        return true;
+    }
+
+    /// <summary>Replaces an exception that quotes an argument, which may have a password.</summary>
+    public void ThrowIfArgumentWasMisread(Exception error)
+    {
         if (HostBuilderMethod.DescribeMisreadArgument(error, _argumentKeys) is { } message)
         {
-            _settings.HasMisreadArgument = true;
             throw new InvalidOperationException(Watch.HideSecrets($"{message}\n{error.GetBaseException().StackTrace}"));
         }
 
         // The application may have taken the argument apart.
-        var cause = error.GetBaseException().Message;
-        if (_argumentKeys.Length > 0 && Watch.HideSecrets(cause) != cause)
+        var messages = HostBuilderMethod.ListMessages(error);
+        if (_argumentKeys.Length > 0 && Watch.HideSecrets(messages) != messages)
         {
             throw new InvalidOperationException(Watch.HideSecrets(error.ToString()));
         }

@@ -127,7 +127,12 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
         catch (Exception e)
         {
             _launch.Watch.End();
-            _launch.HandleFailure(e);
+            if (_launch.TryWithdrawArguments(e))
+            {
+                return Start(factory, onStarted);
+            }
+
+            _launch.ThrowIfArgumentWasMisread(e);
             throw;
         }
         finally

@@ -5,12 +5,12 @@ using Npgsql;
 
 namespace Armadillo.Testing.AspNetCore.Tests.Level1;
 
-/// <summary>Beside an application, the search for what is left open outlasts the recording.</summary>
+/// <summary>Beside an application, only the assertion waits for the end of the test's own transaction.</summary>
 [Needs("postgres")]
 public sealed class LeakTests
 {
     [Fact]
-    public async Task The_assertion_gets_the_result_of_the_search_even_if_the_test_has_rolled_back_meanwhile()
+    public async Task The_assertion_finds_an_open_transaction_even_if_the_test_has_rolled_back_meanwhile()
     {
         await using var shop = new Scripted(new PostgresSpec { Name = "Shop" }) { IsLevel1 = true };
         await shop.StartAsync();

@@ -12,9 +12,15 @@ internal static class BuiltLevel
     /// <summary>Defaults.targets has the same name.</summary>
     private const string Key = "Armadillo.Testing.Defaults";
 
+    /// <summary>Console.targets puts this into the file of every project, also of one without a level.</summary>
+    private const string KeyOfEveryProject = "Armadillo.Testing.SdkVersion";
+
     /// <summary>Null for a project without the property.</summary>
     public static string? OfCurrentProcess { get; } =
-        Read(Assembly.GetEntryAssembly()) ?? Find(ListLoadedAssemblies()) ?? AppContext.GetData(Key) as string;
+        (HasOwnRuntimeConfiguration ? null : Read(Assembly.GetEntryAssembly()) ?? Find(ListLoadedAssemblies()))
+        ?? AppContext.GetData(Key) as string;
+
+    private static bool HasOwnRuntimeConfiguration => AppContext.GetData(KeyOfEveryProject) is not null;
 
     /// <summary>Returns the level of the assembly that a runner has loaded. One that another refers to is only a helper.</summary>
     internal static string? Find(IReadOnlyList<Assembly> loaded)

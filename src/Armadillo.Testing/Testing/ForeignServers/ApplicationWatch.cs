@@ -60,6 +60,9 @@ public sealed class ApplicationWatch
     /// <summary>Whether a test has started the application beside the fixture's own.</summary>
     internal bool IsCopy { get; init; }
 
+    /// <summary>A line for the output of each test that fails while the application runs. Default: none.</summary>
+    public string? FailureHint { get; set; }
+
     /// <summary>Attributes the caller, and all work that the caller starts, to the application until the result is disposed.</summary>
     public IDisposable Enter()
     {

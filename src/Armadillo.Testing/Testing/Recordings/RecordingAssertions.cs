@@ -51,7 +51,7 @@ public static class RecordingAssertions
         }
 
         recording.CheckDoubts();
-        var leaks = search.GetAwaiter().GetResult();
+        var leaks = search.Value;
         if (leaks.Requests.Count > 0)
         {
             throw new RequestAssertionException(

@@ -68,8 +68,6 @@ internal sealed class WatchedAction
 
     public void CountLine() => Interlocked.Increment(ref _locatedCount);
 
-    public void StopFindingLines() => Volatile.Write(ref _locatedCount, MaxLocatedCommands);
-
     /// <summary>Makes the caller, and all work that it starts, the action.</summary>
     public void Enter()
     {

@@ -23,7 +23,8 @@ internal sealed class ActionRecorder : IDisposable
     private readonly RecordingObserver _observer;
     private readonly LateRequests _lateRequests;
     private readonly PooledConnections _pools;
-    private Task<Leaks>? _leaks;
+    private Lazy<Leaks>? _leaks;
+    private Task<Leaks>? _lateSearch;
 
     public ActionRecorder(TopologyLinks links, RecordingScope scope, RecordingSettings settings)
     {
@@ -62,21 +63,11 @@ internal sealed class ActionRecorder : IDisposable
                 await WaitForTransactionOriginsAsync().ConfigureAwait(false);
             }
 
-            _action.StopFindingLines();
+            await FindLeaksAsync(hasApplication: hosts.Count > 0).ConfigureAwait(false);
         }
-        catch
+        finally
         {
             await _links.RemoveObserverAsync(_observer).ConfigureAwait(false);
-            throw;
-        }
-
-        // Beside an application, the search takes up to a second. Unless the recording is detailed, only an assertion waits for that.
-        var hasApplication = hosts.Count > 0 || ListConnections().Exists(connection => !connection.Target.IsForTests);
-        var outlastsRecording = hasApplication && !_settings.IsDetailed;
-        _leaks = FindLeaksAsync(hasApplication, outlastsRecording);
-        if (!outlastsRecording)
-        {
-            await _leaks.ConfigureAwait(false);
         }
     }
 
@@ -96,13 +87,15 @@ internal sealed class ActionRecorder : IDisposable
     /// <summary>Stops listening, as soon as the search for leaks has ended.</summary>
     public void Dispose()
     {
-        if (_leaks is { IsCompleted: false } search)
+        if (_lateSearch is { IsCompleted: false } search)
         {
-            search.ConfigureAwait(false).GetAwaiter().OnCompleted(Dispose);
-            return;
+            search.ConfigureAwait(false).GetAwaiter().OnCompleted(_pools.Dispose);
+        }
+        else
+        {
+            _pools.Dispose();
         }
 
-        _pools.Dispose();
         _senders.Dispose();
     }
 
@@ -168,38 +161,59 @@ internal sealed class ActionRecorder : IDisposable
     }
 
     /// <summary>A web application disposes the services of a request after its response, and only that may end a transaction.</summary>
-    private async Task<Leaks> FindLeaksAsync(bool hasApplication, bool outlastsRecording)
+    private async Task FindLeaksAsync(bool hasApplication)
     {
-        try
+        var requests = ListAttributedRequests().FindAll(request => request.Sender.Origin != WorkOrigin.Background);
+        var observed = requests.ConvertAll(request => request.Observed);
+        var leaks = ReadLeaks(observed, maxConnectionCount: long.MaxValue);
+        if (!leaks.IsEmpty)
         {
-            var requests = ListAttributedRequests().FindAll(request => request.Sender.Origin != WorkOrigin.Background);
-            var observed = requests.ConvertAll(request => request.Observed);
-            var first = ReadLeaks(observed, maxConnectionCount: long.MaxValue);
-            if (first.IsEmpty)
-            {
-                return first;
-            }
-
             await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
-            var leaks = first;
-            if (HasLeak() && hasApplication)
-            {
-                await WaitWhileAsync(HasLeak).ConfigureAwait(false);
-            }
-
-            var undone = outlastsRecording ? FindUndoneByTest(requests, first) : [];
-            return leaks with { Requests = leaks.Requests.Union(undone).ToHashSet() };
-
-            bool HasLeak()
-            {
-                leaks = ReadLeaks(observed, leaks.ConnectionCount);
-                return !leaks.IsEmpty;
-            }
+            leaks = ReadLeaks(observed, leaks.ConnectionCount);
         }
-        finally
+
+        if (!leaks.IsEmpty && (hasApplication || ListConnections().Exists(connection => !connection.Target.IsForTests)))
         {
-            await _links.RemoveObserverAsync(_observer).ConfigureAwait(false);
+            var search = WaitForReleaseAsync(observed, leaks);
+            if (!_settings.IsDetailed && AreTransactionsOfTest(requests, leaks))
+            {
+                _lateSearch = search;
+                _leaks = new Lazy<Leaks>(() => CompleteSearch(search, observed, leaks));
+                return;
+            }
+
+            leaks = await search.ConfigureAwait(false);
         }
+
+        _leaks = new Lazy<Leaks>(leaks);
+    }
+
+    private async Task<Leaks> WaitForReleaseAsync(List<ObservedRequest> requests, Leaks leaks)
+    {
+        await WaitWhileAsync(() =>
+        {
+            leaks = ReadLeaks(requests, leaks.ConnectionCount);
+            return !leaks.IsEmpty;
+        }).ConfigureAwait(false);
+        return leaks;
+    }
+
+    /// <summary>A test inside a transaction of its own is common, and only an assertion needs to know whether that ends soon.</summary>
+    private static bool AreTransactionsOfTest(List<KeptRequest> requests, Leaks leaks)
+    {
+        var transactions = requests.Where(request => leaks.Requests.Contains(request.Observed))
+            .GroupBy(request => request.Observed.Transaction).ToList();
+        return leaks.ConnectionCount <= transactions.Count
+            && leaks.Requests.All(request => request is { NamedTransaction: null, Transaction: not null })
+            && transactions.TrueForAll(group => group.Any(request => request.IsTraced)
+                && group.All(request => request.Sender.HttpRequest is null or 0));
+    }
+
+    /// <summary>What has ended before the assertion still counts as left open, because the test itself may have ended it.</summary>
+    private Leaks CompleteSearch(Task<Leaks> search, List<ObservedRequest> requests, Leaks atEnd)
+    {
+        var open = _links.Invoke(() => OpenTransactions.Find(requests, []));
+        return search.IsCompleted || open?.SetEquals(atEnd.Requests) is not true ? atEnd : search.GetAwaiter().GetResult();
     }
 
     private Leaks ReadLeaks(List<ObservedRequest> requests, long maxConnectionCount)
@@ -208,14 +222,6 @@ internal sealed class ActionRecorder : IDisposable
 
         // The counters do not say who holds a connection.
         return new Leaks(open, _observer.HasSeenWorker ? 0 : Math.Min(maxConnectionCount, _pools.CountAdded()));
-    }
-
-    /// <summary>A test that goes on during the search may roll back what its own code has left open.</summary>
-    private List<ObservedRequest> FindUndoneByTest(List<KeptRequest> requests, Leaks leaks)
-    {
-        var own = requests.Where(request => request.IsTraced && request.Sender.HttpRequest is null or 0)
-            .Select(request => request.Observed).Where(leaks.Requests.Contains);
-        return _links.Invoke(() => OpenTransactions.FindRolledBack(own, _observer.NearbyTransactionRequests).ToList()) ?? [];
     }
 
     private List<ConnectionTap> ListConnections() => _links.Invoke(() => _links.Taps.FindAll(_observer.Covers)) ?? [];

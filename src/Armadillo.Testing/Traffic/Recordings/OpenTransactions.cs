@@ -25,17 +25,6 @@ internal static class OpenTransactions
         };
     }
 
-    /// <summary>Returns the requests whose transactions a later request has rolled back. Call it on the loop.</summary>
-    public static IEnumerable<ObservedRequest> FindRolledBack(IEnumerable<ObservedRequest> requests, IEnumerable<ObservedRequest> later)
-    {
-        var laterRequests = later.ToLookup(request => request.NamedTransaction ?? request.Transaction);
-        return requests.GroupBy(request => request.NamedTransaction ?? request.Transaction)
-            .Where(group => laterRequests[group.Key].Any(RollsBack)).SelectMany(group => group);
-
-        static bool RollsBack(ObservedRequest request) =>
-            request.Request.Copy().NewStatements.Any(statement => statement.Operation == StatementOperation.Rollback);
-    }
-
     private static bool AwaitsResponse(ObservedRequest request) =>
         request is { Response: null, IsAbandoned: false, Request.HasResponse: true };
 

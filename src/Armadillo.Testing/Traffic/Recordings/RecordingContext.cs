@@ -20,7 +20,7 @@ internal sealed class RecordingContext
     public FunctionCatalog Functions { get; init; } = new();
 
     /// <summary>The search for what the action has left open, which may outlast the recording; null without an action.</summary>
-    public Task<Leaks>? Leaks { get; init; }
+    public Lazy<Leaks>? Leaks { get; init; }
 }
 
 /// <summary>What an action has left open.</summary>

@@ -31,7 +31,7 @@ internal sealed class RecordingObserver(RecordingScope scope, CallSiteTracker se
 
     public Omissions Omissions { get; } = new();
 
-    /// <summary>The requests outside of the action that belong to a transaction.</summary>
+    /// <summary>The requests outside of the action that name a transaction.</summary>
     public List<ObservedRequest> NearbyTransactionRequests { get; } = [];
 
     public bool Watches(LinkTarget target) => scope.Targets.Any(own => own.Port == target.Port);
@@ -117,7 +117,7 @@ internal sealed class RecordingObserver(RecordingScope scope, CallSiteTracker se
             return;
         }
 
-        if (observed.NamedTransaction is not null || observed.Transaction is not null)
+        if (observed.NamedTransaction is not null)
         {
             NearbyTransactionRequests.Add(observed);
         }

@@ -26,10 +26,9 @@ public sealed class ArgumentTests
     {
         await using var tests = new TestSeries<WithHostBuilder>(() => new());
 
-        var output = await tests.RunFailingAsync(() =>
-            throw new InvalidOperationException($"It has read {tests.Fixture.Services.GetRequiredService<IConfiguration>()["Early"]}."));
+        var output = await tests.RunFailingAsync(() => throw new InvalidOperationException("on purpose"));
 
-        Assert.Contains("It has read fixture.", output, StringComparison.Ordinal);
+        Assert.Equal("fixture", tests.Fixture.Services.GetRequiredService<IConfiguration>()["Early"]);
         Assert.Contains("return Program.CreateHostBuilder([])", output, StringComparison.Ordinal);
     }
 

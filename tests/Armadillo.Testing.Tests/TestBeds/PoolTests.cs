@@ -105,7 +105,7 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
     public async Task Without_memory_the_classes_take_turns()
     {
         var testBed = ((ITopologyFixture)await _classes.BeginAsync<Sleeper>()).TestBed!;
-        testBed.Options.ReservedMemoryPerInstance = long.MaxValue;
+        _run.GetFreeMemory = static () => 0;
 
         Assert.Same(testBed.Topology, (await _classes.BeginAsync<Sleeper>()).Topology);
         Assert.Contains("no memory", testBed.CauseOfTurns.Cause, StringComparison.Ordinal);

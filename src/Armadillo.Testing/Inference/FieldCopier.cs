@@ -62,7 +62,7 @@ internal sealed class FieldCopier : PreparationRecorder
         SeededObjects? FindSeededObjects()
         {
             if (kept.Count == 0 || objectsBefore is null || !kept.TrueForAll(state => state.IsPlainData)
-                || ObjectGraph.TryRead(mutated.Select(state => state.Value).Concat(values.Values), fixture) is not { } objectsAfter)
+                || ObjectGraph.TryRead(before.Select(state => state.Value).Concat(values.Values), fixture) is not { } objectsAfter)
             {
                 return null;
             }
@@ -73,15 +73,17 @@ internal sealed class FieldCopier : PreparationRecorder
 
         bool TryRepeatSeed(object other)
         {
-            var fields = before.Where(state => !values.ContainsKey(state.Field)).ToList();
-            if (seeded?.TryRepeat(fields.Select(state => (state.Value, state.Field.GetValue(other)))) is not { } findCounterpart)
+            var fields = before.Select(state => (state.Value, state.Field.GetValue(other)));
+            var results = values.Concat(mutated.ToDictionary(state => state.Field, state => state.Value)).ToDictionary();
+            if (seeded?.TryRepeat(fields, results.Values) is not { } findCounterpart)
             {
                 var causes = canAssign ? mutated.Select(state => state.Field) : values.Keys.Where(key => HoldsDisposable(values[key]));
-                preparation.Warn?.Invoke(DescribeOwnServers(fixture, causes));
+                var unshared = values.Keys.Where(key => seeded?.CanShare(values[key]) == false);
+                preparation.Warn?.Invoke(DescribeOwnServers(fixture, causes.Concat(unshared)));
                 return false;
             }
 
-            foreach (var (field, value) in values.Concat(mutated.ToDictionary(state => state.Field, state => state.Value)))
+            foreach (var (field, value) in results)
             {
                 field.SetValue(other, findCounterpart(value));
             }

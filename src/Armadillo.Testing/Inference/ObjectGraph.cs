@@ -1,5 +1,8 @@
 using System.Collections;
+using System.Globalization;
 using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Identity;
 
 namespace Armadillo.Testing.Inference;
@@ -39,7 +42,13 @@ internal sealed class ObjectGraph
         return graph._contents.Count < MaxObjects ? graph : null;
     }
 
-    /// <summary>Returns the fields of an object, followed by its items; null for a simple value or an object of unknown content.</summary>
+    /// <summary>Returns whether a value is one that no code can change, and that has no parts.</summary>
+    public static bool IsConstant(object? value) => value is not (nint or nuint)
+        && (value is null or string or Enum or Type or Assembly or Uri or Version or Regex or TimeZoneInfo
+            or CultureInfo { IsReadOnly: true } || value.GetType().IsPrimitive);
+
+    /// <summary>Returns the fields of an object, followed by its items; null for a constant or an object of unknown content.</summary>
+    /// <remarks>The content of a byte array, or of a simple value that can change, such as a <c>StringBuilder</c>, is one text.</remarks>
     public static object?[]? ReadContent(object value)
     {
         if (value is Delegate code)
@@ -47,9 +56,15 @@ internal sealed class ObjectGraph
             return Array.ConvertAll(code.GetInvocationList(), call => call.Target);
         }
 
-        if (value.GetType().IsPrimitive || FrameworkTypes.FormatSimpleValue(value) is not null)
+        // Reflection shows only the first element of an inline array.
+        if (IsConstant(value) || value is nint or nuint || (value is ValueType && IsBuffer(value.GetType())))
         {
             return null;
+        }
+
+        if ((value is byte[] bytes ? Convert.ToBase64String(bytes) : FrameworkTypes.FormatSimpleValue(value)) is { } text)
+        {
+            return [text];
         }
 
         var baseType = FindFrameworkBase(value.GetType());
@@ -94,6 +109,9 @@ internal sealed class ObjectGraph
 
         return found;
     }
+
+    private static bool IsBuffer(Type type) =>
+        type.IsDefined(typeof(InlineArrayAttribute), inherit: false) || type.IsDefined(typeof(UnsafeValueTypeAttribute), inherit: false);
 
     private static bool IsFrameworkClass(Type type) =>
         type.IsArray || (!type.IsValueType && FrameworkTypes.Contains(type) && !FrameworkTypes.IsTransparent(type));

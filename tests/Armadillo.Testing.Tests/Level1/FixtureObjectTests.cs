@@ -1,3 +1,4 @@
+using System.Text;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Tests.Baselines;
 using Armadillo.Testing.Tests.Ownership;
@@ -42,6 +43,59 @@ public sealed class FixtureObjectTests
         Assert.Same(fixture.Ann, fixture.Order!.Customer);
         return fixture.Ann;
     });
+
+    [Fact]
+    public Task A_service_beside_a_seeded_key_calls_the_fake_of_its_own_fixture() => CheckAsync<WithService>(sharesServers: true, fixture =>
+    {
+        var count = fixture.Fakes.Counter.Count;
+        fixture.Service!.Send();
+        Assert.Equal(count + 1, fixture.Fakes.Counter.Count);
+        return fixture.Service;
+    });
+
+    [Fact]
+    public Task A_list_that_a_fake_has_replaced_is_cloned() =>
+        CheckAsync<WithClearedFake>(sharesServers: true, fixture => fixture.Mailer.Sent);
+
+    [Fact]
+    public Task So_is_a_fake_that_is_assigned_beside_a_seeded_key() =>
+        CheckAsync<WithNewObjects>(sharesServers: true, fixture => fixture.Mailer!.Sent);
+
+    [Fact]
+    public Task So_is_a_new_part_of_an_entity() => CheckAsync<WithNewObjects>(sharesServers: true, fixture =>
+    {
+        Assert.Equal(3, fixture.Ann.Visits!.Count);
+        Assert.Same(Profile.Admin, fixture.Ann.Role);
+        return fixture.Ann.Visits;
+    });
+
+    [Fact]
+    public Task So_is_a_new_byte_array_in_a_struct() => CheckAsync<WithNewObjects>(sharesServers: true, fixture =>
+    {
+        Assert.Equal([4, 5], fixture.Token.Bytes);
+        return fixture.Token.Bytes;
+    });
+
+    [Fact]
+    public Task Changed_bytes_are_copied_into_the_array_of_each_fixture() => CheckAsync<WithNewObjects>(sharesServers: true, fixture =>
+    {
+        Assert.Equal([0, 2], fixture.Ann.Photo);
+        return fixture.Ann.Photo;
+    });
+
+    [Fact]
+    public Task A_disposable_object_beside_a_seeded_key_stays_with_its_fixture() =>
+        CheckAsync<WithKeyAnd<Helper>>(sharesServers: false, fixture => fixture.Value);
+
+    [Fact]
+    public Task So_does_an_object_of_unknown_content() =>
+        CheckAsync<WithKeyAnd<TaskCompletionSource>>(sharesServers: false, fixture => fixture.Value);
+
+    [Fact]
+    public Task So_does_a_mutable_text() => CheckAsync<WithKeyAnd<StringBuilder>>(sharesServers: false, fixture => fixture.Value);
+
+    [Fact]
+    public Task So_does_a_delegate() => CheckAsync<WithKeyAnd<Notifier>>(sharesServers: false, fixture => fixture.Value);
 
     [Fact]
     public async Task A_later_fixture_gets_what_the_seed_has_left_in_a_counter_and_a_service_that_uses_its_own()
@@ -196,7 +250,80 @@ public sealed class FixtureObjectTests
 
     private sealed class Mailer
     {
-        public List<string> Sent { get; init; } = [];
+        public List<string> Sent { get; set; } = [];
+    }
+
+    private sealed record Fakes(Counter Counter);
+
+    private sealed class WithService : Library
+    {
+        public Customer Ann { get; } = new();
+
+        public Fakes Fakes { get; } = new(new Counter());
+
+        public CountingService? Service { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            Task.FromResult((Ann.Id, Service) = (1, new CountingService(Fakes.Counter)));
+    }
+
+    private sealed class WithClearedFake : Library
+    {
+        public Mailer Mailer { get; } = new() { Sent = ["ann"] };
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Mailer.Sent = []);
+    }
+
+    private sealed record Role(string Name);
+
+    private sealed class Profile
+    {
+        public static Role Admin { get; } = new("admin");
+
+        public Role? Role { get; set; }
+
+        public Counter? Visits { get; set; }
+
+        public byte[] Photo { get; } = new byte[2];
+    }
+
+    private sealed class WithNewObjects : Library
+    {
+        public Profile Ann { get; } = new();
+
+        public Mailer? Mailer { get; private set; }
+
+        public (int Id, byte[] Bytes) Token { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken)
+        {
+            (Ann.Role, Ann.Visits, Ann.Photo[1]) = (Profile.Admin, new Counter { Count = 3 }, 2);
+            Mailer = new Mailer();
+            Token = (1, [4, 5]);
+            return Task.CompletedTask;
+        }
+    }
+
+    private sealed class Helper : IDisposable
+    {
+        public void Dispose()
+        {
+        }
+    }
+
+    private sealed class Notifier
+    {
+        public Action Send { get; } = new CountingService(new Counter()).Send;
+    }
+
+    private sealed class WithKeyAnd<T> : Library
+        where T : class, new()
+    {
+        public Customer Ann { get; } = new();
+
+        public T? Value { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult((Ann.Id, Value) = (1, new T()));
     }
 
     private sealed class WithHelper : Library

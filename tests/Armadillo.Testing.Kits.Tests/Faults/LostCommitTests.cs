@@ -66,20 +66,18 @@ public sealed class LostCommitTests
         await using var series = await Series.StartAsync(static () => new Till());
         var db = series.Fixture["db"];
 
-        await series.RunAsync(async () =>
-        {
-            await QueryAsync();
-            await series.Fixture.Topology.Faults.ResetConnectionsAsync(db);
-        });
+        // Before the connection returns to its pool, which the cleanup of a parallel test may empty.
+        await series.RunAsync(() => QueryAsync(thenAsync: () => series.Fixture.Topology.Faults.ResetConnectionsAsync(db)));
 
-        await series.RunAsync(QueryAsync);
+        await series.RunAsync(() => QueryAsync(thenAsync: static () => Task.CompletedTask));
 
-        async Task QueryAsync()
+        async Task QueryAsync(Func<Task> thenAsync)
         {
             await using var connection = new NpgsqlConnection($"{db.Access["connectionString"]};Application Name=till");
             await connection.OpenAsync();
             await using var command = new NpgsqlCommand("SELECT count(*) FROM sales", connection);
             Assert.Equal(0L, await command.ExecuteScalarAsync());
+            await thenAsync();
         }
     }
 

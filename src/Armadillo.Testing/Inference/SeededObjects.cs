@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Inference;
 /// <summary>
 /// Repeats in the objects of an equal fixture what <c>OnStartedAsync</c> has changed in plain objects, such as the key of an entity. Each
 /// fixture keeps its own objects, because an entity looks just like a fake that counts its calls. For the same reason, it gets a
-/// clone of each new object that can change.
+/// clone of each new object that refers to them.
 /// </summary>
 internal sealed class SeededObjects
 {
@@ -31,7 +31,8 @@ internal sealed class SeededObjects
     }
 
     /// <summary>Whether every changed object can be written, and every new object that leads to one can be created again.</summary>
-    public bool CanBeRepeated => _affected.All(item => _before.Find(item) is null ? CanCreate(item) : CanRepeatChange(item));
+    public bool CanBeRepeated =>
+        _affected.All(item => _before.Find(item) is null ? CanCreate(item) : CanRepeatChange(item)) && !MayHaveStaticObject();
 
     /// <summary>Returns whether each value has changed, or leads to a changed field. In a fake, usually only an inner list grows.</summary>
     public bool AreSeeded(IEnumerable<object?> values)
@@ -56,6 +57,16 @@ internal sealed class SeededObjects
         }
 
         return repetition.TryWrite(values) ? repetition.FindCounterpart : null;
+    }
+
+    /// <summary>
+    /// A clone of an object from a static field would lose its connection to the original. Only a way back to the fixture's own objects
+    /// shows that the preparation has created an object. Bytes, as of a row version, count as a value.
+    /// </summary>
+    private bool MayHaveStaticObject()
+    {
+        var own = _after.FindHolders(_mutable.Where(item => _before.Find(item) is not null));
+        return _after.Objects.Any(item => item is not byte[] && !own.Contains(item) && CanChange(item));
     }
 
     private static bool HaveSameContent(object?[] one, object?[] other) =>

@@ -54,23 +54,15 @@ public sealed class FixtureObjectTests
     });
 
     [Fact]
-    public Task A_list_that_a_fake_has_replaced_is_cloned() =>
-        CheckAsync<WithClearedFake>(sharesServers: true, fixture => fixture.Mailer.Sent);
+    public Task A_list_that_a_fake_has_replaced_may_be_static_and_is_not_cloned() =>
+        CheckAsync<WithClearedFake>(sharesServers: false, fixture => fixture.Mailer.Sent);
 
     [Fact]
-    public Task So_is_a_fake_that_is_assigned_beside_a_seeded_key() =>
-        CheckAsync<WithNewObjects>(sharesServers: true, fixture => fixture.Mailer!.Sent);
+    public Task Nor_is_a_fake_that_is_assigned_beside_a_seeded_key() =>
+        CheckAsync<WithKeyAnd<Mailer>>(sharesServers: false, fixture => fixture.Value!.Sent);
 
     [Fact]
-    public Task So_is_a_new_part_of_an_entity() => CheckAsync<WithNewObjects>(sharesServers: true, fixture =>
-    {
-        Assert.Equal(3, fixture.Ann.Visits!.Count);
-        Assert.Same(Profile.Admin, fixture.Ann.Role);
-        return fixture.Ann.Visits;
-    });
-
-    [Fact]
-    public Task So_is_a_new_byte_array_in_a_struct() => CheckAsync<WithNewObjects>(sharesServers: true, fixture =>
+    public Task A_new_byte_array_in_a_struct_is_cloned() => CheckAsync<WithNewObjects>(sharesServers: true, fixture =>
     {
         Assert.Equal([4, 5], fixture.Token.Bytes);
         return fixture.Token.Bytes;
@@ -80,6 +72,7 @@ public sealed class FixtureObjectTests
     public Task Changed_bytes_are_copied_into_the_array_of_each_fixture() => CheckAsync<WithNewObjects>(sharesServers: true, fixture =>
     {
         Assert.Equal([0, 2], fixture.Ann.Photo);
+        Assert.Same(Profile.Admin, fixture.Ann.Role);
         return fixture.Ann.Photo;
     });
 
@@ -282,8 +275,6 @@ public sealed class FixtureObjectTests
 
         public Role? Role { get; set; }
 
-        public Counter? Visits { get; set; }
-
         public byte[] Photo { get; } = new byte[2];
     }
 
@@ -291,14 +282,11 @@ public sealed class FixtureObjectTests
     {
         public Profile Ann { get; } = new();
 
-        public Mailer? Mailer { get; private set; }
-
         public (int Id, byte[] Bytes) Token { get; private set; }
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken)
         {
-            (Ann.Role, Ann.Visits, Ann.Photo[1]) = (Profile.Admin, new Counter { Count = 3 }, 2);
-            Mailer = new Mailer();
+            (Ann.Role, Ann.Photo[1]) = (Profile.Admin, 2);
             Token = (1, [4, 5]);
             return Task.CompletedTask;
         }

@@ -104,6 +104,7 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task Without_memory_the_classes_take_turns()
     {
+        _choices.Memory = 1;
         var testBed = ((ITopologyFixture)await _classes.BeginAsync<Sleeper>()).TestBed!;
         _run.GetFreeMemory = static () => 0;
 
@@ -197,6 +198,8 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
 
         public bool SharesData { get; set; }
 
+        public long Memory { get; set; }
+
         public ServerSpec Spec { get; set; } = new("sleep", "1000");
 
         public Action? OnStarted { get; set; }
@@ -211,6 +214,7 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
         protected override void ConfigureServices(IServiceCollection services)
         {
             PooledClasses.UsePool(services, choices.Size);
+            services.Configure<TestOptions>(options => options.ReservedMemoryPerInstance = choices.Memory);
             services.Configure<ArmadilloOptions>(options => options.RootDirectory = choices.Root);
             services.Configure<TestOptions>(options => options.Sharing = TopologySharing.EqualSpecs);
         }

@@ -15,7 +15,13 @@ public sealed class ArangoDbTests : ContainerTest
         await using var services = new ServiceCollection().AddArmadillo(options => options.RootDirectory = Root).AddArangoDb().BuildServiceProvider();
         var starter = services.GetRequiredService<IArangoStarter>();
 
-        await using (var single = await starter.StartAsync(new SingleServerSpec { Arangod = Arangod.FromImage(ArangodImage.Name) }))
+        // Other test projects run single servers in the same engine.
+        var spec = new SingleServerSpec
+        {
+            Arangod = Arangod.FromImage(ArangodImage.Name),
+            Adjust = topology => topology with { Name = "counted-single" },
+        };
+        await using (var single = await starter.StartAsync(spec))
         {
             Assert.Equal("SINGLE", (await single.Server.GetAsync("/_admin/server/role"))["role"]!.ToString());
             Assert.Equal($"arangod in {ArangodImage.Name}", single.Topology.ServerDescription);

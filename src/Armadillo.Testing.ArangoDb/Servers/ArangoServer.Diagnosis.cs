@@ -39,10 +39,8 @@ public sealed partial class ArangoServer
     /// environment.
     /// </summary>
     /// <returns>Path of the file, in the server's directory.</returns>
-    /// <exception cref="ArangoRequestException">
-    /// The server does not respond, or cannot write profiles. On a build without memory profiling, a test that does not catch the
-    /// exception is skipped.
-    /// </exception>
+    /// <exception cref="ArangoRequestException">The server does not respond, or fails to write the profile.</exception>
+    /// <exception cref="TestSkippedException">The server is a build without memory profiling.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
     public async Task<string> WriteHeapProfileAsync(CancellationToken cancellationToken = default)
     {
@@ -54,8 +52,8 @@ public sealed partial class ArangoServer
         }
         catch (ArangoRequestException e) when (e.Response is { Status: 501 })
         {
-            var reason = $"{Name} is a build without memory profiling, which a heap profile needs ({e.Response})";
-            throw new ArangoRequestException(reason, new TestSkippedException(reason)) { Response = e.Response };
+            throw new TestSkippedException($"{Name} is a build without memory profiling, which a heap profile needs ({e.Response}). "
+                + $"To go on without the profile, catch {nameof(TestSkippedException)}, which is no {nameof(ArangoRequestException)}");
         }
 
         var path = Path.Combine(Instance.Directories.Root, string.Create(CultureInfo.InvariantCulture, $"{Name}-{_connection.Time.GetUtcNow():HHmmss-fff}.heap"));

@@ -37,12 +37,10 @@ public sealed class SingleServerTests : IAsyncLifetime
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer);
 
         var metrics = await single.Server.GetMetricsAsync();
-        var refusal = await Assert.ThrowsAsync<ArangoRequestException>(() => single.Server.WriteHeapProfileAsync());
+        var refusal = await Assert.ThrowsAsync<TestSkippedException>(() => single.Server.WriteHeapProfileAsync());
 
         Assert.Contains(metrics, metric => metric.Key.StartsWith("arangodb_", StringComparison.Ordinal) && metric.Value > 0);
         Assert.Contains("a build without memory profiling", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(501, refusal.Response?.Status);
-        Assert.True(TestSkippedException.Skips(refusal));
     }
 
     [Fact]

@@ -45,20 +45,19 @@ public static class RecordingAssertions
     {
         ArgumentNullException.ThrowIfNull(recording);
         var content = recording.Content;
-        if (content.Context.Leaks is not { } search)
+        if (content.Context.OpenRequests is null)
         {
             throw new InvalidOperationException("The hits of a failure point do not show what is left open. Use RecordRequestsAsync.");
         }
 
         recording.CheckDoubts();
-        var leaks = search.Value;
-        if (leaks.Requests.Count > 0)
+        if (content.Context.OpenRequests.Count > 0)
         {
             throw new RequestAssertionException(
-                recording.Describe("The action has left a transaction open:", content.ListOpenEntries(leaks), requests: null));
+                recording.Describe("The action has left a transaction open:", content.OpenEntries, requests: null));
         }
 
-        if (leaks.ConnectionCount is > 0 and var count)
+        if (content.Context.LeakedConnectionCount is > 0 and var count)
         {
             var heading = string.Create(
                 CultureInfo.InvariantCulture, $"The action has not returned {count} of its connections to the pool.");

@@ -23,8 +23,8 @@ internal sealed class ActionRecorder : IDisposable
     private readonly RecordingObserver _observer;
     private readonly LateRequests _lateRequests;
     private readonly PooledConnections _pools;
-    private Lazy<Leaks>? _leaks;
-    private Task<Leaks>? _lateSearch;
+    private HashSet<ObservedRequest> _openRequests = [];
+    private long _leakedConnectionCount;
 
     public ActionRecorder(TopologyLinks links, RecordingScope scope, RecordingSettings settings)
     {
@@ -79,23 +79,15 @@ internal sealed class ActionRecorder : IDisposable
             Settings = _settings,
             Omissions = _observer.Omissions,
             Functions = functions,
-            Leaks = _leaks,
+            OpenRequests = _openRequests,
+            LeakedConnectionCount = _leakedConnectionCount,
         };
         return RecordingReader.ReadLater(ListAttributedRequests(), Kept, secrets, context);
     }
 
-    /// <summary>Stops listening, as soon as the search for leaks has ended.</summary>
     public void Dispose()
     {
-        if (_lateSearch is { IsCompleted: false } search)
-        {
-            search.ConfigureAwait(false).GetAwaiter().OnCompleted(_pools.Dispose);
-        }
-        else
-        {
-            _pools.Dispose();
-        }
-
+        _pools.Dispose();
         _senders.Dispose();
     }
 
@@ -163,65 +155,28 @@ internal sealed class ActionRecorder : IDisposable
     /// <summary>A web application disposes the services of a request after its response, and only that may end a transaction.</summary>
     private async Task FindLeaksAsync(bool hasApplication)
     {
-        var requests = ListAttributedRequests().FindAll(request => request.Sender.Origin != WorkOrigin.Background);
-        var observed = requests.ConvertAll(request => request.Observed);
-        var leaks = ReadLeaks(observed, maxConnectionCount: long.MaxValue);
-        if (!leaks.IsEmpty)
+        var requests = ListAttributedRequests().Where(request => request.Sender.Origin != WorkOrigin.Background)
+            .Select(request => request.Observed).ToList();
+        _leakedConnectionCount = long.MaxValue;
+        if (!HasLeak())
         {
-            await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
-            leaks = ReadLeaks(observed, leaks.ConnectionCount);
+            return;
         }
 
-        if (!leaks.IsEmpty && (hasApplication || ListConnections().Exists(connection => !connection.Target.IsForTests)))
+        await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
+        if (HasLeak() && (hasApplication || ListConnections().Exists(connection => !connection.Target.IsForTests)))
         {
-            var search = WaitForReleaseAsync(observed, leaks);
-            if (!_settings.IsDetailed && AreTransactionsOfTest(requests, leaks))
-            {
-                _lateSearch = search;
-                _leaks = new Lazy<Leaks>(() => CompleteSearch(search, observed, leaks));
-                return;
-            }
-
-            leaks = await search.ConfigureAwait(false);
+            await WaitWhileAsync(HasLeak).ConfigureAwait(false);
         }
 
-        _leaks = new Lazy<Leaks>(leaks);
-    }
-
-    private async Task<Leaks> WaitForReleaseAsync(List<ObservedRequest> requests, Leaks leaks)
-    {
-        await WaitWhileAsync(() =>
+        bool HasLeak()
         {
-            leaks = ReadLeaks(requests, leaks.ConnectionCount);
-            return !leaks.IsEmpty;
-        }).ConfigureAwait(false);
-        return leaks;
-    }
+            _openRequests = _links.Invoke(() => OpenTransactions.Find(requests, _observer.NearbyTransactionRequests)) ?? [];
 
-    /// <summary>A test inside a transaction of its own is common, and only an assertion needs to know whether that ends soon.</summary>
-    private static bool AreTransactionsOfTest(List<KeptRequest> requests, Leaks leaks)
-    {
-        var transactions = requests.Where(request => leaks.Requests.Contains(request.Observed))
-            .GroupBy(request => request.Observed.Transaction).ToList();
-        return leaks.ConnectionCount <= transactions.Count
-            && leaks.Requests.All(request => request is { NamedTransaction: null, Transaction: not null })
-            && transactions.TrueForAll(group => group.Any(request => request.IsTraced)
-                && group.All(request => request.Sender.HttpRequest is null or 0));
-    }
-
-    /// <summary>What has ended before the assertion still counts as left open, because the test itself may have ended it.</summary>
-    private Leaks CompleteSearch(Task<Leaks> search, List<ObservedRequest> requests, Leaks atEnd)
-    {
-        var open = _links.Invoke(() => OpenTransactions.Find(requests, []));
-        return search.IsCompleted || open?.SetEquals(atEnd.Requests) is not true ? atEnd : search.GetAwaiter().GetResult();
-    }
-
-    private Leaks ReadLeaks(List<ObservedRequest> requests, long maxConnectionCount)
-    {
-        var open = _links.Invoke(() => OpenTransactions.Find(requests, _observer.NearbyTransactionRequests)) ?? [];
-
-        // The counters do not say who holds a connection.
-        return new Leaks(open, _observer.HasSeenWorker ? 0 : Math.Min(maxConnectionCount, _pools.CountAdded()));
+            // The counters do not say who holds a connection.
+            _leakedConnectionCount = _observer.HasSeenWorker ? 0 : Math.Min(_leakedConnectionCount, _pools.CountAdded());
+            return _openRequests.Count > 0 || _leakedConnectionCount > 0;
+        }
     }
 
     private List<ConnectionTap> ListConnections() => _links.Invoke(() => _links.Taps.FindAll(_observer.Covers)) ?? [];

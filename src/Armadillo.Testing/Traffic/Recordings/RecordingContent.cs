@@ -12,8 +12,8 @@ internal sealed record RecordingContent(
 {
     public required IReadOnlyList<RecordingDoubt> Doubts { get; init; }
 
-    /// <summary>Returns the entries of the transactions that the action has left open.</summary>
-    public required Func<Leaks, List<SentRequest>> ListOpenEntries { get; init; }
+    /// <summary>The entries of the transactions that the action has left open.</summary>
+    public required List<SentRequest> OpenEntries { get; init; }
 }
 
 /// <summary>Prints each warning of one recording once.</summary>

@@ -19,14 +19,8 @@ internal sealed class RecordingContext
 
     public FunctionCatalog Functions { get; init; } = new();
 
-    /// <summary>The search for what the action has left open, which may outlast the recording; null without an action.</summary>
-    public Lazy<Leaks>? Leaks { get; init; }
-}
+    /// <summary>The requests of the transactions that the action has left open; null without an action.</summary>
+    public IReadOnlySet<ObservedRequest>? OpenRequests { get; init; }
 
-/// <summary>What an action has left open.</summary>
-/// <param name="Requests">The requests of its open transactions.</param>
-/// <param name="ConnectionCount">The number of connections that it has not returned to their pools.</param>
-internal sealed record Leaks(IReadOnlySet<ObservedRequest> Requests, long ConnectionCount)
-{
-    public bool IsEmpty => Requests.Count == 0 && ConnectionCount == 0;
+    public long LeakedConnectionCount { get; init; }
 }

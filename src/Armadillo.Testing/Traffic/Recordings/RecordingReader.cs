@@ -86,11 +86,11 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
             NumberBatches();
         }
 
+        var open = _sources.Where(source => context.OpenRequests?.Contains(source.Request) == true).Select(source => source.Entry);
         return new RecordingContent(_entries, _unattributedServers, context)
         {
             Doubts = [.. context.Omissions.ListDoubts(_entries, context.Settings.Options.AllowEmpty)],
-            ListOpenEntries = leaks =>
-                [.. _sources.Where(source => leaks.Requests.Contains(source.Request)).Select(source => source.Entry)],
+            OpenEntries = [.. open],
         };
     }
 

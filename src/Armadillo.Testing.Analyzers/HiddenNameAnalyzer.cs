@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Analyzers;
 
 /// <summary>
 /// Names the import of <c>ArmadilloDefaults</c> behind a problem that no alias repairs, and that the compiler reports without its cause.
-/// It speaks only beside such a message, so it fails no build that would pass.
+/// It speaks only beside such a message, and Defaults.targets keeps it from failing a build.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class HiddenNameAnalyzer : DiagnosticAnalyzer

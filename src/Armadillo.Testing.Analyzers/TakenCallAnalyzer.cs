@@ -10,23 +10,17 @@ namespace Armadillo.Testing.Analyzers;
 
 /// <summary>
 /// Reports a call that would reach another extension method without the imports of <c>ArmadilloDefaults</c>, such as an application's own
-/// <c>AddPostgres</c>. The compiler takes the better overload without a word, and no alias can change that.
+/// <c>AddPostgres</c>. The compiler takes the better overload without a word, and no alias can change that. A project that uses the library
+/// may mean our method, so it gets another code, which Defaults.targets keeps from failing the build.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class TakenCallAnalyzer : DiagnosticAnalyzer
 {
-    private static readonly DiagnosticDescriptor _taken = new(
-        "ARMADILLO008",
-        "An import of ArmadilloDefaults takes a call away from another method",
-        "ArmadilloDefaults imports {1}, whose '{0}' takes this call away from {2}.{0}. Call that as a static method, or add "
-            + "<ArmadilloExcludedUsings>{1}</ArmadilloExcludedUsings> to the project file. If you mean the imported method, add "
-            + "'using {1};' to this file.",
-        "Armadillo.Testing",
-        DiagnosticSeverity.Warning,
-        isEnabledByDefault: true);
+    private static readonly DiagnosticDescriptor _possiblyMeant = CreateDescriptor("ARMADILLO008");
+    private static readonly DiagnosticDescriptor _taken = CreateDescriptor("ARMADILLO010");
 
     /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [_taken];
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [_possiblyMeant, _taken];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -43,12 +37,23 @@ public sealed class TakenCallAnalyzer : DiagnosticAnalyzer
         });
     }
 
+    private static DiagnosticDescriptor CreateDescriptor(string id) => new(
+        id,
+        "An import of ArmadilloDefaults takes a call away from another method",
+        "ArmadilloDefaults imports {1}, whose '{0}' takes this call away from {2}.{0}. Call that as a static method, or add "
+            + "<ArmadilloExcludedUsings>{1}</ArmadilloExcludedUsings> to the project file. If you mean the imported method, add "
+            + "'using {1};' to this file.",
+        "Armadillo.Testing",
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true);
+
     private sealed class Calls(Compilation compilation, DefaultImports imports)
     {
         private readonly HashSet<string> _names =
             [.. imports.Types.Where(type => type.MightContainExtensionMethods).SelectMany(type => type.MemberNames)];
 
         private readonly ConcurrentDictionary<string, Compilation> _withoutImport = [];
+        private readonly Lazy<bool> _usesLibrary = new(() => LibraryUse.IsPossible(compilation));
 
         public void Check(SyntaxNodeAnalysisContext context)
         {
@@ -70,7 +75,8 @@ public sealed class TakenCallAnalyzer : DiagnosticAnalyzer
             if (BindWithout(import, context) is { } other && !imports.Contains(other))
             {
                 var type = other.ContainingType.IsExtension ? other.ContainingType.ContainingType : other.ContainingType;
-                context.ReportDiagnostic(Diagnostic.Create(_taken, name.GetLocation(), ours.Name, import, type.ToDisplayString()));
+                var descriptor = _usesLibrary.Value ? _possiblyMeant : _taken;
+                context.ReportDiagnostic(Diagnostic.Create(descriptor, name.GetLocation(), ours.Name, import, type.ToDisplayString()));
             }
         }
 

@@ -199,7 +199,12 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         const string Frames = "using System.Diagnostics; class Frames { object? Method => new StackFrame(1).GetMethod(); }";
         const string Link = """System.Reflection.AssemblyMetadata("Docs", "https://example.test/[1]")""";
         const string Quote = """class Quote { public const string Line = "[assembly: ArmadilloTestFramework]"; }""";
-        await WriteAsync("With_xunit", $"// [assembly: ArmadilloTestFramework]\n{Frames}\n{Quote}");
+        const string Call = """
+            namespace Shop { static class Own { internal static int AddArmadillo(this System.Collections.IEnumerable list) => 0; } }
+            class Startup { object Add(Microsoft.Extensions.DependencyInjection.IServiceCollection services) => services.AddArmadillo(); }
+            """;
+        await WriteAsync("With_xunit", $"// [assembly: ArmadilloTestFramework]\nusing Shop; {Frames}\n{Quote}\n{Call}");
+        Edit(this["With_xunit"], root => root.Add(new XElement("PropertyGroup", new XElement("TreatWarningsAsErrors", true))));
         await WriteAsync("OtherPackages", $"[assembly: {Link}, Armadillo.Testing.ArmadilloTestFramework(Services = null)]");
         await WriteAsync("With_tunit", """class Failures { void Stop() => Fail.Test("on purpose"); }""");
         AddItem(this["NewestDrivers"], XElement.Parse("""<AssemblyAttribute Include="Armadillo.Testing.ArmadilloTestFramework" />"""));

@@ -38,6 +38,8 @@ public sealed class NameCollisionTests
             }
         }
 
+        class Program { static void Main() { } }
+
         namespace Mail { public class Note { public string Subject; } }
         """;
 
@@ -92,12 +94,12 @@ public sealed class NameCollisionTests
         hasDefaults: false));
 
     [Theory]
-    [InlineData("Services", "services.AddArmadillo()")]
-    [InlineData("Services", "services?.AddArmadillo()")]
-    [InlineData("Services", "Get(default(Topology)).AddArmadillo()")]
-    [InlineData("Blocks", "services.AddArmadillo()")]
-    public void A_call_that_an_import_takes_away_or_makes_ambiguous_is_reported(string import, string call) => Assert.Matches(
-        $@"ARMADILLO008: .* from Shop\.{import}\.Registration\.AddArmadillo.*<ArmadilloExcludedUsings>Armadillo\.Testing<",
+    [InlineData("Services", "services.AddArmadillo()", "010")]
+    [InlineData("Services", "services?.AddArmadillo()", "010")]
+    [InlineData("Blocks", "services.AddArmadillo()", "010")]
+    [InlineData("Services", "Get(default(Topology)).AddArmadillo()", "008")]
+    public void A_call_that_an_import_takes_away_or_makes_ambiguous_is_reported(string import, string call, string code) => Assert.Matches(
+        $@"ARMADILLO{code}: .* from Shop\.{import}\.Registration\.AddArmadillo.*<ArmadilloExcludedUsings>Armadillo\.Testing<",
         Compile([WriteCall($"using Shop.{import};", call)])[^1]);
 
     [Theory]
@@ -118,7 +120,7 @@ public sealed class NameCollisionTests
         class A
         {
             object M(IServiceCollection services) => {{call}};
-            IServiceCollection Get(Topology topology) => null;
+            IServiceCollection Get(object topology) => null;
         }
         """;
 
@@ -132,7 +134,7 @@ public sealed class NameCollisionTests
             "Tests",
             [imports, .. files.Append(Application).Select(file => CSharpSyntaxTree.ParseText(file))],
             Packages.GetAssemblies(Packages.Resolve(["Armadillo.Testing"])),
-            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
+            new CSharpCompilationOptions(OutputKind.ConsoleApplication));
         CSharpGeneratorDriver.Create(new NameCollisionGenerator())
             .RunGeneratorsAndUpdateCompilation(compilation, out var generated, out var warnings);
         var errors = generated.GetDiagnostics().Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);

@@ -1,4 +1,5 @@
 using System.Net;
+using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -53,6 +54,25 @@ public sealed class ApplicationStartTests
 
         Assert.Matches(@"(?s)'--Mail=…' was not found.*Program\.CreateHostBuilder\(\[]\)", failure.Message);
         Assert.DoesNotContain("hunter2", failure.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Needs("postgres")]
+    public async Task An_error_that_quotes_a_part_of_an_argument_keeps_its_type_and_loses_the_secret()
+    {
+        var secret = "";
+        ScriptedProgram.HostBuilderScript.Value = args => Host.CreateDefaultBuilder().ConfigureAppConfiguration(_ =>
+        {
+            secret = args.Single(text => text.StartsWith("--Key=", StringComparison.Ordinal))["--Key=".Length..];
+            throw new FormatException($"Unknown option {secret}");
+        });
+        await using var shop = new Scripted(new PostgresSpec { Name = "Shop" }) { UsesHostBuilder = true };
+        shop.Settings["Key"] = "{Shop:password}";
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.StartAsync());
+
+        Assert.IsType<FormatException>(failure.InnerException);
+        Assert.DoesNotContain(secret, failure.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

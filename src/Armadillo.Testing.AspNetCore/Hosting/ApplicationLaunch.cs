@@ -17,6 +17,7 @@ internal sealed class ApplicationLaunch
 {
     private readonly WrappedFixture _servers;
     private readonly FixtureSettings _settings;
+    private readonly bool _isCopy;
     private readonly RecentLog _log = new();
     private ApplicationConfiguration? _configuration;
     private string[] _argumentKeys = [];
@@ -25,6 +26,7 @@ internal sealed class ApplicationLaunch
     {
         _servers = servers;
         _settings = settings;
+        _isCopy = isCopy;
         Watch = servers.Watch(application, isCopy, ListValues);
     }
 
@@ -85,11 +87,11 @@ internal sealed class ApplicationLaunch
             throw new InvalidOperationException(Watch.HideSecrets($"{message}\n{error.GetBaseException().StackTrace}"));
         }
 
-        // The application may have taken the argument apart.
+        // The application may have taken the argument apart. Then it has failed before any copy, whose errors a test may expect.
         var messages = HostBuilderMethod.ListMessages(error);
-        if (_argumentKeys.Length > 0 && Watch.HideSecrets(messages) != messages)
+        if (!_isCopy && _argumentKeys.Length > 0 && Watch.HideSecrets(messages) != messages)
         {
-            throw new InvalidOperationException(Watch.HideSecrets(error.ToString()));
+            throw HideSecrets(error);
         }
     }
 
@@ -142,4 +144,12 @@ internal sealed class ApplicationLaunch
     private IEnumerable<ConfiguredValue> ListValues() => _settings.AllowedAddresses
         .Select(address => new ConfiguredValue(key: "", address, ValueOrigin.AllowedAddress))
         .Concat(_configuration?.ListValues() ?? []);
+
+    /// <summary>Keeps the type where its constructors allow that.</summary>
+    private Exception HideSecrets(Exception error)
+    {
+        var text = Watch.HideSecrets($"{HostBuilderMethod.ListMessages(error)}\n{error.GetBaseException().StackTrace}");
+        var constructor = error.GetType().GetConstructor([typeof(string), typeof(Exception)]);
+        return constructor?.Invoke([text, null]) as Exception ?? new InvalidOperationException(text);
+    }
 }

@@ -86,7 +86,7 @@ public sealed class ApplicationWatch
         using var reading = ConfigurationReads.Begin();
         HookBoundary.Run("check a value in the configuration of an application", () =>
         {
-            if (findValue() is { } value && Judge(value) is { } use)
+            if (findValue() is { } value && FindUse(value) is { } use)
             {
                 Report(use, canRefuse: true);
             }
@@ -213,7 +213,7 @@ public sealed class ApplicationWatch
         }
     }
 
-    private ForeignUse? Judge(ConfiguredValue value) =>
+    private ForeignUse? FindUse(ConfiguredValue value) =>
         _valueVerdicts.GetOrAdd(value, static (read, rules) => new StrongBox<ForeignUse?>(rules.FindUse(read)), _rules).Value;
 
     private void Remove()

@@ -37,6 +37,9 @@ internal sealed class FieldCopier : PreparationRecorder
         var tied = values.Values.FirstOrDefault(IsTiedToFixture);
         var kept = mutated.Where((_, index) => copies[index].KeepsObject).ToList();
         var seeded = canAssign && tied is null ? FindSeededObjects() : null;
+
+        // These classes have had their own servers since d307605a, and may rely on not seeing each other's data.
+        var lacksReset = seeded is not null && !preparation.AreAllServersReset();
         return other =>
         {
             if (!canAssign || !copies.TrueForAll(copy => copy.CanApply(other)))
@@ -75,11 +78,11 @@ internal sealed class FieldCopier : PreparationRecorder
         {
             var fields = before.Select(state => (state.Value, state.Field.GetValue(other)));
             var results = values.Concat(mutated.ToDictionary(state => state.Field, state => state.Value)).ToDictionary();
-            if (seeded?.TryRepeat(fields, results.Values) is not { } findCounterpart)
+            if (lacksReset || seeded?.TryRepeat(fields, results.Values) is not { } findCounterpart)
             {
                 var causes = canAssign ? mutated.Select(state => state.Field) : values.Keys.Where(key => HoldsDisposable(values[key]));
                 var unshared = values.Keys.Where(key => seeded?.CanShare(values[key]) == false);
-                preparation.Warn?.Invoke(DescribeOwnServers(fixture, causes.Concat(unshared)));
+                preparation.Warn?.Invoke(DescribeOwnServers(fixture, causes.Concat(unshared), lacksReset));
                 return false;
             }
 
@@ -110,11 +113,12 @@ internal sealed class FieldCopier : PreparationRecorder
         }
     }
 
-    private static string DescribeOwnServers(object fixture, IEnumerable<FieldInfo> causes)
+    private static string DescribeOwnServers(object fixture, IEnumerable<FieldInfo> causes, bool lacksReset)
     {
         var names = causes.Select(field => field.Name.Split('>')[0].TrimStart('<'));
+        var condition = lacksReset ? " unless all servers are reset" : "";
         return $"[{fixture.GetType().Name}] warning: each class starts its own servers, because classes cannot share what OnStartedAsync "
-            + $"leaves in {string.Join(", ", names)}. A key or an address in a static field is then right for only one class.";
+            + $"leaves in {string.Join(", ", names)}{condition}. A key or an address in a static field is then right for only one class.";
     }
 
     private static bool IsEmptyCollection(object? value) =>

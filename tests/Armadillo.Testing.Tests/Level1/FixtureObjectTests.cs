@@ -1,5 +1,6 @@
 using System.Text;
 using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Scenarios;
 using Armadillo.Testing.Tests.Baselines;
 using Armadillo.Testing.Tests.Ownership;
 using Microsoft.Extensions.DependencyInjection;
@@ -43,6 +44,19 @@ public sealed class FixtureObjectTests
         Assert.Same(fixture.Ann, fixture.Order!.Customer);
         return fixture.Ann;
     });
+
+    [Fact]
+    public Task Classes_with_a_seeded_key_keep_their_own_servers_if_the_data_is_not_reset() =>
+        CheckAsync<WithSharedData>(sharesServers: false, fixture => fixture.Ann);
+
+    [Fact]
+    public async Task So_do_they_if_only_one_of_the_servers_is_reset()
+    {
+        await using var tests = new TestSeries<BesideCache>(() => new(), Library.CreateRun(InferenceMode.On, warn: _ => { }));
+        await using var second = tests.Create(() => new());
+
+        await tests.RunAsync(() => Task.Run(() => Assert.NotSame(tests.Fixture.Topology, second.Topology)), [tests.Fixture, second]);
+    }
 
     [Fact]
     public Task A_service_beside_a_seeded_key_calls_the_fake_of_its_own_fixture() => CheckAsync<WithService>(sharesServers: true, fixture =>
@@ -206,6 +220,25 @@ public sealed class FixtureObjectTests
             Ann.Orders.Add(Order = new Order(Ann));
             return Task.CompletedTask;
         }
+    }
+
+    private sealed class WithSharedData : Library
+    {
+        public Customer Ann { get; } = new();
+
+        public override bool TestsShareData => true;
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Ann.Id = 1);
+    }
+
+    private sealed class BesideCache() : SystemFixture(new ShelfSpec(), new ServerSpec("sleep", "600") { Name = "cache" })
+    {
+        public Customer Ann { get; } = new();
+
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.Sharing = TopologySharing.EqualSpecs);
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Ann.Id = 1);
     }
 
     private sealed class Counter

@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;
 
@@ -260,6 +262,7 @@ internal sealed class FixtureServers(FixtureDefinition definition)
             {
                 IsRecorded = definition.CreatesData && AreShared,
                 CanHaveOwnServers = () => CopyConflicts.Find(testBed.Topology.Plan.Spec) is null,
+                AreAllServersReset = () => testBed.Services.GetRequiredService<BaselineStore>().ResetsAll(testBed.Topology),
                 Warn = testBed.WarnOnce,
             };
             await testBed.CreateDataAsync(preparation, cancellationToken).ConfigureAwait(false);

@@ -119,6 +119,9 @@ internal sealed record Preparation(object Fixture, object Key, Func<Cancellation
     /// <summary>Returns whether an equal fixture could start servers beside these, which a fixed port prevents.</summary>
     public Func<bool> CanHaveOwnServers { get; init; } = static () => true;
 
+    /// <summary>Returns whether every server is reset, so that the tests of one class cannot leave data for those of another.</summary>
+    public Func<bool> AreAllServersReset { get; init; } = static () => false;
+
     /// <summary>Shows a warning once in the run; null without an adapter.</summary>
     public Action<string>? Warn { get; init; }
 }

@@ -99,14 +99,19 @@ public sealed class DesktopEngineTests : ContainerTest
 
     [Fact]
     [Needs("container-engine")]
-    public async Task A_container_that_needs_a_process_is_refused_before_the_start()
+    public async Task A_container_that_needs_a_process_fails_with_the_cause_and_one_that_does_not_starts()
     {
         var store = new ServerSpec("redis-server", "--port", "{port}") { Name = "store" };
-        var client = new ServerSpec("redis-cli", "-h", "{store:host}", "-p", "{store:port}") { Name = "client", Container = _shared };
+        var client = new ServerSpec("redis-cli", "-h", "{store:host}", "-p", "{store:port}", "PING") { Container = _shared };
+        var idle = new ServerSpec("sh", "-c", "echo {store:host}; exec sleep 600") { Name = "idle", Container = _shared };
+        var needs = new SystemSpec(store, client with { Readiness = Condition.LogLine("PONG") });
 
-        var refusal = await Assert.ThrowsAsync<SpecException>(() => Starter.StartAsync(new SystemSpec(store, client)));
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => Starter.StartAsync(needs));
+        await using var topology = await Starter.StartAsync(new SystemSpec(store, idle with { Readiness = Condition.LogLine("127") }));
 
-        Assert.Contains("cannot reach the process 'store' at {store:host}", refusal.Message, StringComparison.Ordinal);
+        const string Cause = "cannot reach the process 'store' at {store:host}";
+        Assert.Contains(Cause, failure.Message, StringComparison.Ordinal);
+        Assert.Contains(topology.Events.Events.OfType<Note>(), note => note.Text.Contains(Cause, StringComparison.Ordinal));
     }
 
     [Theory]

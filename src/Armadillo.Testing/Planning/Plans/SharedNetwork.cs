@@ -103,23 +103,18 @@ internal static class SharedNetwork
             new($"{watch.Subject} would miss the requests to {server.Spec.Name} from {client}: {Reason}. {remedy}");
     }
 
-    /// <summary>Ensures that no container of the network gets the loopback address of a process, which would lead to itself.</summary>
-    /// <exception cref="SpecException">One does.</exception>
-    public static void ThrowIfProcessIsReferenced(TopologySpec spec, bool hasHostNetwork)
+    /// <summary>Names each container of the network that gets the loopback address of a process. It may never use that address.</summary>
+    public static IEnumerable<string> DescribeUnreachableProcesses(IReadOnlyList<InstancePlan> instances)
     {
         string[] valuesWithHost = ["host", "connectionString"];
-        var problems =
-            from instance in spec.Instances
-            where Contains(instance.Container, hasHostNetwork)
-            from reference in instance.References
+        return
+            from instance in instances
+            where instance.Allocation.IsInSharedNetwork
+            from reference in instance.Spec.References
             where valuesWithHost.Contains(reference.Value, StringComparer.OrdinalIgnoreCase)
-            where spec.Instances.Any(server => server is { IsLaunched: true, Container: null } && server.Name == reference.Server)
-            select $"The container of '{instance.Name}' cannot reach the process '{reference.Server}' at {reference}, because it is not on "
-                + "this machine's network, as with Docker Desktop. Run both from images, or both as processes.";
-        if (problems.ToList() is [_, ..] found)
-        {
-            throw new SpecException($"Topology '{spec.Name}'", found);
-        }
+            where instances.Any(server => server.Spec is { IsLaunched: true, Container: null } && server.Spec.Name == reference.Server)
+            select $"The container of '{instance.Spec.Name}' cannot reach the process '{reference.Server}' at {reference}, because it is "
+                + "not on this machine's network, as with Docker Desktop. Run both from images, or both as processes.";
     }
 
     /// <summary>Skips the test before a server joins the running network, whose published ports are final.</summary>

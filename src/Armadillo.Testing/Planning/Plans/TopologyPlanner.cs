@@ -55,7 +55,6 @@ internal sealed class TopologyPlanner(
             }
 
             var hasHostNetwork = await IsHostNetworkLocalAsync(spec.Instances).ConfigureAwait(false);
-            SharedNetwork.ThrowIfProcessIsReferenced(spec, hasHostNetwork);
             var allocations = earlier is not null
                 ? _allocator.Resume(spec, earlier, leases, hasHostNetwork)
                 : _allocator.Allocate(spec, spec.Instances, workspace, leases, hasHostNetwork);

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Instances;
+using Armadillo.Testing.Native;
+using Armadillo.Testing.Plans;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.Topologies;
@@ -27,6 +29,7 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
         var startTimestamp = parts.Services.Time.GetTimestamp();
         parts.SetState(TopologyState.Starting);
         parts.Requests.Start();
+        WarnOfUnreachableProcesses();
         var problems = new List<Exception>();
         try
         {
@@ -88,8 +91,19 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
         var reported = problems.OfType<InstanceCrashedException>().Select(problem => problem.Report.Instance);
         var crashes = parts.Crashes.Unexpected.Where(report => !reported.Contains(report.Instance))
             .GroupBy(report => report.Instance, (_, reports) => new InstanceCrashedException(reports.Last()));
+        var unreachable = SharedNetwork.DescribeUnreachableProcesses(parts.Plan.Instances)
+            .Select(text => new InvalidOperationException(text));
         return new TopologyStartException(
-            parts.Name, parts.Workspace.Directory, [.. problems, .. crashes, .. stop.Problems], survivors, parts.Secrets);
+            parts.Name, parts.Workspace.Directory, [.. problems, .. crashes, .. unreachable, .. stop.Problems], survivors, parts.Secrets);
+    }
+
+    private void WarnOfUnreachableProcesses()
+    {
+        foreach (var text in SharedNetwork.DescribeUnreachableProcesses(parts.Plan.Instances))
+        {
+            parts.Events.Append(new Note($"warning: {text}"));
+            (parts.Host.WarnOnce ?? ConsoleLine.WriteAlways)($"[{parts.Name}] warning: {text}");
+        }
     }
 
     /// <returns>Why the start was aborted; null when it was not.</returns>

@@ -74,7 +74,7 @@ public sealed class PostgresImageTests : ContainerTest
 
     [Fact]
     [Needs("container-engine")]
-    public Task A_server_and_its_replica_in_containers_are_reset() => TestResetsAsync(engine: null);
+    public Task A_server_and_its_replica_in_containers_are_reset() => TestResetsAsync(engine: null, "slow reset of [^\n]*$");
 
     [Fact]
     [Needs("container-engine")]
@@ -82,27 +82,26 @@ public sealed class PostgresImageTests : ContainerTest
     public async Task A_server_and_its_replica_are_reset_with_a_remote_engine()
     {
         using var remote = EnginePort.Open();
-        await TestResetsAsync($"tcp://127.0.0.1:{remote.Port}");
+        await TestResetsAsync($"tcp://127.0.0.1:{remote.Port}", "fresh topology");
     }
 
     /// <summary>As on Windows. Armadillo.Testing.Desktop.Tests has the same paths on both sides.</summary>
     [Fact]
     [Needs("container-engine")]
-    public async Task With_a_remote_engine_the_slow_path_replaces_the_whole_data_directory()
+    public async Task With_a_remote_engine_the_slow_path_is_a_fresh_topology_except_during_a_test()
     {
         await CreateImageAsync();
         using var remote = EnginePort.Open();
         await using var tests = new TestSeries<InContainer>(() => new InContainer($"tcp://127.0.0.1:{remote.Port}", replicas: 0));
 
-        var output = await tests.RunAsync(async () =>
+        var output = await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE t"));
+
+        Assert.Contains("fresh topology", output, StringComparison.Ordinal);
+        await tests.RunAsync(async () =>
         {
             await tests.Fixture.RunAsync("DROP TABLE t");
             await RunAsSuperuserAsync("DO $$ BEGIN PERFORM lo_create(1); PERFORM lo_export(1, 'stray'); END $$");
-        });
-
-        Assert.Matches("slow reset of [^\n]*$", output);
-        await tests.RunAsync(async () =>
-        {
+            await tests.Fixture.ResetAsync();
             Assert.Equal(42, await tests.Fixture.RunAsync("SELECT id FROM t"));
             Assert.Equal(0L, await RunAsSuperuserAsync("SELECT count(*) FROM pg_ls_dir('.') name WHERE name = 'stray'"));
         });
@@ -135,7 +134,7 @@ public sealed class PostgresImageTests : ContainerTest
         await tests.RunAsync(async () => Assert.Equal(42, await system.RunAsync("SELECT id FROM t")));
     }
 
-    private static async Task TestResetsAsync(string? engine)
+    private static async Task TestResetsAsync(string? engine, string slowPath)
     {
         await CreateImageAsync();
         await using var tests = new TestSeries<InContainer>(() => new InContainer(engine, replicas: 1));
@@ -147,9 +146,8 @@ public sealed class PostgresImageTests : ContainerTest
             await system.GetServer<PostgresServer>().WaitForReplicasAsync();
             Assert.Equal(43, await system.RunAsync("SELECT id FROM t", "db-replica-1"));
         }));
-        var promotion = await tests.RunAsync(() => system.GetServer<PostgresServer>().Replicas[0].PromoteAsync());
-        Assert.Matches("slow reset of [^\n]*$", promotion);
-        Assert.Matches("slow reset of db:", await tests.RunAsync(() => system.RunAsync("DROP TABLE t")));
+        Assert.Matches(slowPath, await tests.RunAsync(() => system.GetServer<PostgresServer>().Replicas[0].PromoteAsync()));
+        Assert.Matches(engine is null ? "slow reset of db:" : slowPath, await tests.RunAsync(() => system.RunAsync("DROP TABLE t")));
         await tests.RunAsync(async () =>
             Assert.Equal(42, await system.RunAsync("SELECT id FROM t WHERE pg_is_in_recovery()", "db-replica-1")));
     }

@@ -46,6 +46,7 @@ public static class ArangoDbServiceCollectionExtensions
             .WithTestResource(TestDatabaseFactory.CreateAsync, TestDatabaseFactory.DeleteAsync)
             .WithBaselines(CreateBaselines, static spec => spec.Parts.Any(part => part.Source is ArangoSpec { ResetData: true }))
             .WithMemoryFactor(ArangoRole.SingleServer.ToRoleName(), SingleServerMemoryFactor)
+            .WithCreatedItems(CreatedItems.List)
             .WithResetWarning(FindResetWarning)
             .WithStateHint(FindEarlierWritesAsync)
             .WithRequestHint<TestDatabase>(ListingHint.Explain)

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
@@ -80,30 +81,49 @@ public sealed class OverlapTests : IAsyncLifetime
     public async Task A_set_up_that_has_no_turn_or_waits_for_a_test_keeps_its_items(SetUpAccess access)
     {
         var scope = BeginClass(await CreateGroupAsync(), access);
-        using var driver = new HttpClient { BaseAddress = Tests.Fixture.Server.Endpoint };
-        driver.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(ReadCredentials()));
 
-        await RunTestUntilAsync(DuringTestAsync(async () =>
-        {
-            SetUpScope.Follow(() => scope);
-            using var body = new StringContent("""{ "name": "rates" }""");
-            using var response = await driver.PostAsync("/_api/collection", body);
-            response.EnsureSuccessStatusCode();
-        }));
+        await RunTestUntilAsync(DuringTestAsync(() => CreateAsync(Database, "collection", "rates")));
         scope.EndSetUp();
 
         await AssertCollectionsAsync("rates");
     }
 
     [Fact]
-    public async Task A_set_up_that_sends_no_request_excuses_nothing()
+    public async Task Beside_a_set_up_a_test_is_checked_for_what_its_own_requests_have_created()
     {
         BeginClass(await CreateGroupAsync(), SetUpAccess.None);
+        using var driver = new HttpClient { BaseAddress = Tests.Fixture.Server.Endpoint };
+        var credentials = Encoding.UTF8.GetBytes($"{Database.User}:{Database.Password}");
+        driver.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(credentials));
+        var stranger = DuringTestAsync(() => CreateAsync(Database, "collection", "rates"));
 
-        var (_, problems) = await Tests.TryRunAsync(() => CreateAsync(Database, "collection", "forgotten"), [Tests.Fixture]);
+        var (output, problems) = await Tests.TryRunAsync(
+            async () =>
+            {
+                _testRuns.SetResult();
+                await stranger;
+                using var refused = await PostAsync("/_api/collection", """{ "name": "rates" }""");
+                using var document = await PostAsync("/_api/document/rates", """{ "name": "rates" }""");
+                using var created = await PostAsync("/_db/_system/_api/collection", """{ "name": "orders" }""");
+                var map = new { name = "map", orphanCollections = (string[])["towns"] };
+                using var graph = await Database.HttpClient.PostAsJsonAsync("/_api/gharial", map);
+                Assert.Equal([409, 202, 200], [(int)refused.StatusCode, (int)document.StatusCode, (int)created.StatusCode]);
+                await CreateAsync(Database, "database", "shop");
+                await CreateAsync(Database, "user", "clerk");
+            },
+            [Tests.Fixture]);
 
-        Assert.Contains("If the set-up of Rates has created them", Assert.Single(problems).Message, StringComparison.Ordinal);
-        await AssertCollectionsAsync();
+        Assert.Equal(
+            ["collection _system/orders", "collection _system/towns", "database shop", "graph _system/map", "user clerk"],
+            Assert.IsType<TestLeftoversException>(Assert.Single(problems)).Leftovers.Order(StringComparer.Ordinal));
+        Assert.Contains("kept collection _system/rates, which the set-up of Rates", output, StringComparison.Ordinal);
+        await AssertCollectionsAsync("rates");
+
+        async Task<HttpResponseMessage> PostAsync(string path, string json)
+        {
+            using var body = new StringContent(json);
+            return await driver.PostAsync(path, body);
+        }
     }
 
     [Fact]
@@ -159,7 +179,6 @@ public sealed class OverlapTests : IAsyncLifetime
         await RunTestUntilAsync(DuringTestAsync(async () =>
         {
             var scope = BeginClass(group, SetUpAccess.SetUpOnly);
-            SetUpScope.Follow(() => scope);
             await CreateAsync(Database, "collection", "rates");
             scope.EndSetUp();
         }));
@@ -190,8 +209,6 @@ public sealed class OverlapTests : IAsyncLifetime
         await Database.QueryAsync("RETURN 1");
         return group;
     }
-
-    private byte[] ReadCredentials() => Encoding.UTF8.GetBytes($"{Database.User}:{Database.Password}");
 
     private SetUpScope BeginClass(SetUpScope group, SetUpAccess access)
     {

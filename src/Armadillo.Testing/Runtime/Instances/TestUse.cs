@@ -23,6 +23,12 @@ internal sealed class TestUse(string topology)
     /// <summary>Whether a sweep is resetting the data for its next run.</summary>
     public bool IsResetBySweep { get; set; }
 
+    /// <summary>Whether a running test has asked for the current reset.</summary>
+    public bool IsResetDuringTest { get; set; }
+
+    /// <summary>Returns whether a fresh topology could not stand in for a reset, because this one's addresses or data are needed.</summary>
+    public Func<bool> IsIrreplaceable { get; set; } = static () => false;
+
     /// <summary>Whether the last test timed out, so that a server that does not react probably hangs.</summary>
     public bool HasTestTimedOut { get; set; }
 
@@ -30,9 +36,6 @@ internal sealed class TestUse(string topology)
     public ConcurrentQueue<(string Kind, string Item)> CreatedItems { get; } = [];
 
     public Visitors Visitors { get; } = new();
-
-    /// <summary>The set-ups that may know the address. They excuse no leftover unless they become visitors.</summary>
-    public Visitors Bystanders { get; } = new();
 
     public SharedChanges SharedChanges { get; } = new();
 

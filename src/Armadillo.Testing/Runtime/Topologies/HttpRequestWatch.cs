@@ -21,8 +21,8 @@ internal static class HttpRequestWatch
 
     private static ImmutableList<Watcher> _watchers = [];
 
-    /// <summary>Reports the completed requests to some addresses, until the result is disposed.</summary>
-    public static IDisposable Add(Func<Uri, bool> isWatched, Action<Activity> onCompleted)
+    /// <summary>Reports the completed requests to some addresses, and their responses if any, until the result is disposed.</summary>
+    public static IDisposable Add(Func<Uri, bool> isWatched, Action<Activity, HttpResponseMessage?> onCompleted)
     {
         _ = _subscription.Value;
         var watcher = new Watcher(isWatched, onCompleted);
@@ -69,7 +69,8 @@ internal static class HttpRequestWatch
         }
         else if (raised.Key == StopEvent)
         {
-            watchers.ForEach(watcher => watcher.OnCompleted(activity));
+            var response = raised.Value!.GetType().GetProperty("Response")?.GetValue(raised.Value) as HttpResponseMessage;
+            watchers.ForEach(watcher => watcher.OnCompleted(activity, response));
         }
     }
 
@@ -89,5 +90,5 @@ internal static class HttpRequestWatch
         }
     }
 
-    private sealed record Watcher(Func<Uri, bool> IsWatched, Action<Activity> OnCompleted);
+    private sealed record Watcher(Func<Uri, bool> IsWatched, Action<Activity, HttpResponseMessage?> OnCompleted);
 }

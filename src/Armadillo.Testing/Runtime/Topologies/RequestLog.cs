@@ -27,10 +27,13 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     /// <summary>Called in the execution context of the sender of a request. Returns the sender's test; null for none.</summary>
     public Func<TestIdentity?>? NoteSender { get; set; }
 
+    /// <summary>Called in the execution context of a test that has sent an HTTP request, with the server and its response.</summary>
+    public Action<TestIdentity, Instance, HttpResponseMessage>? OnResponse { get; set; }
+
     /// <summary>Records until it is disposed.</summary>
     public void Start()
     {
-        _httpWatch = HttpRequestWatch.Add(address => FindInstance(address.Host, address.Port) is not null, Add);
+        _httpWatch = HttpRequestWatch.Add(address => FindInstance(address.Host, address.Port) is not null, AddHttp);
         _listener = new ActivityListener
         {
             ShouldListenTo = source => source.Name is "Npgsql",
@@ -44,6 +47,16 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     {
         _listener?.Dispose();
         _httpWatch?.Dispose();
+    }
+
+    private void AddHttp(Activity activity, HttpResponseMessage? response)
+    {
+        Add(activity);
+        if (OnResponse is { } onResponse && !LibraryWork.IsCurrent && response?.RequestMessage?.RequestUri is { } address
+            && FindInstance(address.Host, address.Port) is { } instance && NoteSender?.Invoke() is { } test)
+        {
+            onResponse(test, instance, response);
+        }
     }
 
     private void Add(Activity activity)

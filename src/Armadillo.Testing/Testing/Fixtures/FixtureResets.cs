@@ -137,7 +137,16 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
 
     private static async Task ResetDuringTestAsync(TopologyLease lease)
     {
-        await lease.ResetAsync().ConfigureAwait(false);
+        lease.Topology.Parts.Use.IsResetDuringTest = true;
+        try
+        {
+            await lease.ResetAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            lease.Topology.Parts.Use.IsResetDuringTest = false;
+        }
+
         if (lease.TestBed.NeedsReplacement)
         {
             throw lease.TestBed.CreateReplacementException("Fresh servers cannot be started during a test.");

@@ -123,7 +123,8 @@ internal static class TestBedFactory
                 .GetServices<KitFailurePoints>()
                 .Any(points => container.HasServiceThatAsksFor(points.Type)
                     || observation.AsksFor(points.Type, mayShareWith: other => isShared && equal.MayInclude(other)));
-            var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
+            TestBed? testBed = null;
+            testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
             {
                 Summary = assemblyRun?.TimeSummary,
                 Owners = assemblyRun is null ? null : new TestBedOwners(assemblyRun, definition.Fixture.Owners),
@@ -133,6 +134,7 @@ internal static class TestBedFactory
                 {
                     FailurePointOwnership.ApplyToRequestPoints(topology);
                     topology.Parts.Requests.NoteSender = () => assemblyRun?.StartedFixtures.NoteRequest(topology);
+                    topology.Parts.Use.IsIrreplaceable = () => IsIrreplaceable(testBed!, topology);
                     if (assemblyRun is null)
                     {
                         topology.Parts.Use.OnFailurePointSet = () => FailurePointOwnership.WarnIfNothingClears(topology);
@@ -159,6 +161,11 @@ internal static class TestBedFactory
             throw;
         }
     }
+
+    /// <summary>Only kits can tell that their files hold all that a set-up has done.</summary>
+    private static bool IsIrreplaceable(TestBed testBed, Topology topology) =>
+        !testBed.CanBeReplaced || topology.Parts.Use.IsResetDuringTest
+        || (SetUpData.Of(testBed).IsNeededOn(topology) && !topology.Instances.Any(instance => instance.Plan.Spec.ResetDataDirectory));
 
     private static FixtureIdentity Identify(FixtureDefinition definition, TestBed testBed, ServiceRegistrations registrations)
     {

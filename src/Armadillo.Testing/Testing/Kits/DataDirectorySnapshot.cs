@@ -8,6 +8,8 @@ namespace Armadillo.Testing.Kits;
 /// <param name="directory">Where the copy is kept.</param>
 internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 {
+    private const string NotShared = "its container does not share it with this machine";
+
     /// <summary>Much data or a distant engine must not use up the time of the capture.</summary>
     private static readonly TimeSpan _remoteCopyTimeout = TimeSpan.FromSeconds(10);
 
@@ -27,7 +29,7 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         {
             if (instance.Parts.Run?.Process.SharesDirectories == false && Remote is null)
             {
-                return "its container does not share it with this machine";
+                return NotShared;
             }
 
             return FindForeignTarget() is { } target ? $"it is a symbolic link to '{target}', which the library did not create" : null;
@@ -103,6 +105,12 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 
     private async Task RestartAsync(string? obstacle, string? source, CancellationToken cancellationToken)
     {
+        // Suites may rely on the fresh topology that takes the place of this restore, since it also clears the container's other files.
+        if (Remote is not null && !instance.Parts.Host.Use.IsIrreplaceable())
+        {
+            obstacle = NotShared;
+        }
+
         if (obstacle is not null)
         {
             throw new InvalidOperationException($"the data directory of {instance.Name} cannot be restored, because {obstacle}");

@@ -291,6 +291,24 @@ public sealed class KitBuilder<TServer>
         return this;
     }
 
+    /// <summary>Lets the leftover checks tell the items of a test from those that a set-up creates at the same time.</summary>
+    /// <param name="list">
+    /// Gets a server, the instance that has responded to an HTTP request of the test, and the response, whose content it must not read.
+    /// Returns the items that the request has created on that server, as the checks name them.
+    /// </param>
+    public KitBuilder<TServer> WithCreatedItems(Func<TServer, Instance, HttpResponseMessage, IEnumerable<(string Kind, string Item)>> list)
+    {
+        _services.AddSingleton(provider =>
+        {
+            var servers = provider.GetRequiredService<KitServers<TServer>>();
+            return new KitCreatedItems((instance, response) =>
+                from server in servers.GetCurrent()
+                from created in list(server.Value, instance, response)
+                select (created.Kind, servers.GetItemPrefix(server.Key) + created.Item));
+        });
+        return this;
+    }
+
     /// <summary>Adds a text about each running server to the failure bundle of a failed test.</summary>
     /// <param name="title">Heading, also the name of the file.</param>
     /// <param name="getInstance">Returns the instance that must run for that.</param>

@@ -25,5 +25,5 @@ internal sealed class KitLeftoverCheck<TServer>(
         return removeAsync(server, item[GetPrefix(name).Length..], cancellationToken);
     }
 
-    private string GetPrefix(string name) => servers.GetCurrent().Count == 1 ? "" : $"{name}: ";
+    private string GetPrefix(string name) => servers.GetItemPrefix(name);
 }

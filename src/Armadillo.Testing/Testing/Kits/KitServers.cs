@@ -52,6 +52,9 @@ public sealed class KitServers<TServer> : IKitServers, IAsyncDisposable
 
     private string ListNames() => string.Join(", ", _current.Select(server => server.Key));
 
+    /// <summary>Returns what stands before the leftovers of a server.</summary>
+    internal string GetItemPrefix(string name) => GetCurrent().Count == 1 ? "" : $"{name}: ";
+
     /// <summary>All servers of this kind with their names.</summary>
     internal IReadOnlyList<KeyValuePair<string, TServer>> GetCurrent()
     {

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.Instances;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Ownership;
@@ -27,7 +26,6 @@ internal sealed class SetUp
     private readonly ConcurrentDictionary<TestBed, Topology> _used = [];
     private readonly ConcurrentDictionary<TestBed, bool> _started = [];
     private readonly ConcurrentDictionary<Topology, bool> _withFailurePoints = [];
-    private readonly ConcurrentDictionary<Topology, bool> _watched = [];
     private volatile SetUpPhase _phase;
 
     public SetUp(string name, SetUp? parent, AssemblyRun run)
@@ -88,21 +86,19 @@ internal sealed class SetUp
     public bool HasUsed(Topology topology) => _used.Values.Contains(topology);
 
     /// <summary>Keeps the leftover check away from what appears on a topology until the running set-up or teardown ends.</summary>
-    public void Visit(Topology topology) => Join(topology, topology.Parts.Use.Visitors);
-
-    /// <summary>Notes that the running code may know the address of a topology. It becomes a visitor when it sends a request.</summary>
-    public void StandBy(Topology topology)
+    public void Visit(Topology topology)
     {
-        _watched[topology] = true;
-        Join(topology, topology.Parts.Use.Bystanders);
-    }
-
-    /// <summary>Notes that the calling code, which belongs to this set-up, sends a request to a topology.</summary>
-    public void NoteRequest(Topology topology)
-    {
-        if (_watched.ContainsKey(topology))
+        if (IsSequential && topology.Events.CurrentTest is null)
         {
-            Visit(topology);
+            // No test can overlap, and MSTest does not report the end of every set-up.
+            return;
+        }
+
+        var phase = Phase;
+        if (phase is SetUpPhase.SettingUp or SetUpPhase.TearingDown)
+        {
+            var code = phase == SetUpPhase.SettingUp ? "set-up" : "teardown";
+            topology.Parts.Use.Visitors.Add(this, $"the {code} of {Name}", () => Phase == phase);
         }
     }
 
@@ -117,20 +113,4 @@ internal sealed class SetUp
     /// <summary>Returns those servers; null when they still run.</summary>
     public Topology? FindEarlierTopology(TestBed testBed) =>
         _used.TryGetValue(testBed, out var used) && used != testBed.Topology ? used : null;
-
-    private void Join(Topology topology, Visitors group)
-    {
-        if (IsSequential && topology.Events.CurrentTest is null)
-        {
-            // No test can overlap, and MSTest does not report the end of every set-up.
-            return;
-        }
-
-        var phase = Phase;
-        if (phase is SetUpPhase.SettingUp or SetUpPhase.TearingDown)
-        {
-            var code = phase == SetUpPhase.SettingUp ? "set-up" : "teardown";
-            group.Add(this, $"the {code} of {Name}", () => Phase == phase);
-        }
-    }
 }

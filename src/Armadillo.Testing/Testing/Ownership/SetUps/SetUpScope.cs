@@ -351,21 +351,8 @@ public sealed class SetUpScope
             await SetUp.Servers.LeftoverTurns.TryEnterAsync(testBed).ConfigureAwait(false);
         }
 
-        foreach (var testBed in testBeds)
-        {
-            if (fixtures.Exists(fixture => fixture.TestBed == testBed && HasAskedFor(fixture)))
-            {
-                SetUp.Visit(testBed.Topology);
-                continue;
-            }
-
-            StoredAddressRequests.Listen();
-            SetUp.StandBy(testBed.Topology);
-        }
+        testBeds.ForEach(testBed => SetUp.Visit(testBed.Topology));
     }
-
-    private bool HasAskedFor(ITopologyFixture fixture) => _used.ContainsKey(fixture) || _description.HolderTypes
-        .SelectMany(TestClasses.GetConstructorParameters).Any(parameter => parameter.ParameterType.IsInstanceOfType(fixture));
 
     /// <summary>A class whose set-up has failed runs no test whose output could name the cause.</summary>
     private void WarnIfSetUpLackedData()

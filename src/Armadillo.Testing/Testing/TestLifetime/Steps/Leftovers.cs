@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -6,9 +8,11 @@ namespace Armadillo.Testing.TestLifetime.Steps;
 /// <summary>Removes what the test has left on the servers, and fails it for that unless the options allow it.</summary>
 internal sealed class Leftovers(TopologyLease lease) : RestoringStep
 {
+    /// <summary>What the HTTP requests of the test have created, with whichever client.</summary>
+    private readonly ConcurrentDictionary<(string Kind, string Item), bool> _requestedItems = [];
+
     private IReadOnlyList<(ILeftoverCheck Check, IReadOnlyCollection<string> Items)> _itemsBefore = [];
     private Func<List<string>> _listVisitors = static () => [];
-    private Func<List<string>> _listBystanders = static () => [];
 
     /// <summary>Returns whether tests with exclusive access are checked. On servers that others run, new items may be theirs.</summary>
     public static bool AreChecked(TestBed testBed) =>
@@ -21,7 +25,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         if (!lease.IsShared && AreChecked(lease.TestBed))
         {
             _listVisitors = lease.Topology.Parts.Use.Visitors.Watch();
-            _listBystanders = lease.Topology.Parts.Use.Bystanders.Watch();
+            WatchRequests();
             _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken)
                 .ConfigureAwait(false);
         }
@@ -57,6 +61,24 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         lease.Topology.Parts.Use.CreatedItems.Clear();
     }
 
+    private void WatchRequests()
+    {
+        var kits = lease.TestBed.Services.GetServices<KitCreatedItems>().ToList();
+        if (!lease.HasTest || kits.Count == 0)
+        {
+            return;
+        }
+
+        lease.Topology.Parts.Requests.OnResponse = (test, server, response) =>
+        {
+            // Some frameworks run the set-up of a class inside of its first test.
+            if (ReferenceEquals(test, lease.Run.Test) && ResourceOwner.Current is not { Test: null })
+            {
+                kits.SelectMany(kit => kit.List(server, response)).ToList().ForEach(item => _requestedItems[item] = true);
+            }
+        };
+    }
+
     /// <summary>With several servers of a kit, an item begins with the name of its server.</summary>
     private bool BelongsToTest(Leftover leftover) => lease.Topology.Parts.Use.CreatedItems
         .Where(created => created.Kind == leftover.Check.Kind)
@@ -75,7 +97,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
             return items;
         }
 
-        var own = items.FindAll(BelongsToTest);
+        var own = items.FindAll(item => BelongsToTest(item) || _requestedItems.ContainsKey((item.Check.Kind, item.Item)));
         if (own.Count < items.Count)
         {
             lease.Report($"kept {string.Join(", ", items.Except(own))}, which {string.Join(" or ", visitors)} may have created meanwhile");
@@ -126,8 +148,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
             }
         }
 
-        var advice = leftovers.Select(leftover => leftover.Check.Advice).OfType<string>().Distinct()
-            .Concat(_listBystanders().Select(name => $"If {name} has created them, let it read the address from the fixture."));
+        var advice = leftovers.Select(leftover => leftover.Check.Advice).OfType<string>().Distinct();
         var problem = new TestLeftoversException(lease.Topology.Name, [.. leftovers.Select(item => item.ToString())], notRemoved, advice);
         lease.Topology.Events.Append(new Note(problem.Message));
 

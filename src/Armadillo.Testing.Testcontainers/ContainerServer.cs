@@ -19,7 +19,7 @@ internal sealed partial class ContainerServer(IContainer container, string name,
     public async Task<StartedServer> StartAsync(CancellationToken cancellationToken)
     {
         // A container of other code outlives its fixtures, and each of them initializes it.
-        var isOwn = _shared.IsOwn || container.State == TestcontainersStates.Undefined;
+        var isOwn = _shared.IsOwn || !_shared.Engine.HasContainer;
         var initializer = isOwn ? Initializer : null;
         var use = await _shared.StartAsync((object?)initializer ?? this, Initialize, cancellationToken).ConfigureAwait(false);
         try

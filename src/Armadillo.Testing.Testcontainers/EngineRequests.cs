@@ -22,6 +22,12 @@ internal sealed class EngineRequests(IContainer container)
             ? endpoint
             : TestcontainersSettings.OS.DockerEndpointAuthConfig;
 
+    /// <summary>
+    /// Whether Testcontainers knows a container. The engine calls one dead in the last moment of its removal, and Testcontainers keeps
+    /// the state that it has seen after its stop.
+    /// </summary>
+    public bool HasContainer => container.State is not (TestcontainersStates.Undefined or TestcontainersStates.Dead);
+
     /// <summary>Whether <c>WithReuse</c> or <c>WithCleanUp(false)</c> asks that the container stays. It then has no session.</summary>
     public static bool IsKept(ContainerInspectResponse description) =>
         description.Config?.Labels is not { } labels
@@ -36,7 +42,7 @@ internal sealed class EngineRequests(IContainer container)
     /// <returns>Null when the container does not exist.</returns>
     public async Task<ContainerInspectResponse?> InspectAsync(CancellationToken cancellationToken)
     {
-        if (container.State == TestcontainersStates.Undefined)
+        if (!HasContainer)
         {
             return null;
         }

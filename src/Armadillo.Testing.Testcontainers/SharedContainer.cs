@@ -66,7 +66,7 @@ internal sealed class SharedContainer
             async () =>
             {
                 await ForgetEndedRunAsync(cancellationToken).ConfigureAwait(false);
-                var isNew = _container.State == TestcontainersStates.Undefined;
+                var isNew = !Engine.HasContainer;
                 if (isNew)
                 {
                     IsOwn = true;
@@ -152,13 +152,13 @@ internal sealed class SharedContainer
         await StopCoreAsync(cancellationToken).ConfigureAwait(false);
 
         // Other code may create the next one.
-        IsOwn = _container.State != TestcontainersStates.Undefined;
+        IsOwn = Engine.HasContainer;
     }
 
     private async Task StopCoreAsync(CancellationToken cancellationToken)
     {
         // Other code may have disposed it.
-        if (_container.State == TestcontainersStates.Undefined)
+        if (!Engine.HasContainer)
         {
             return;
         }

@@ -1,5 +1,7 @@
 using System.Net.Sockets;
+using System.Reflection;
 using Armadillo.Testing.Tests.Baselines;
+using Docker.DotNet.Models;
 using DotNet.Testcontainers.Builders;
 using DotNet.Testcontainers.Containers;
 using DotNet.Testcontainers.Networks;
@@ -111,6 +113,20 @@ public sealed class ContainerServerTests : IAsyncLifetime
         });
 
         await tests.RunAsync(async () => Assert.Equal(":2", await SendAsync(tests.Fixture["cache"].ClientEndpoint!, "INCR seeds")));
+    }
+
+    /// <summary>The engine reports that state too briefly for a test to catch it.</summary>
+    [Fact]
+    [Needs("container-engine")]
+    public async Task A_container_that_was_last_seen_dead_during_its_removal_is_created_again()
+    {
+        var container = CreateBuilder().Build();
+        typeof(DockerContainer).GetField("_container", BindingFlags.Instance | BindingFlags.NonPublic)!
+            .SetValue(container, new ContainerInspectResponse { State = new() { Status = "dead" } });
+
+        await using var topology = await StartAsync(container.AsServer("cache"));
+
+        Assert.Equal("+PONG", await SendAsync(topology["cache"].ClientEndpoint!, "PING"));
     }
 
     [Fact]

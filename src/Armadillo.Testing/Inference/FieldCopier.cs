@@ -7,9 +7,9 @@ using Armadillo.Testing.TestBeds;
 namespace Armadillo.Testing.Inference;
 
 /// <summary>
-/// Gives equal fixtures what <c>OnStartedAsync</c> has put into the fields of one of them: assigned values, the new items of lists
-/// and dictionaries, and the new state of plain objects. Released suites rely on such fixtures having the same servers. Any other changed
-/// object may hold the calls of its class, or be disposed with its fixture, so the other fixtures then run their own preparation.
+/// Gives equal fixtures what <c>OnStartedAsync</c> has put into the fields of one of them: assigned values, and the new items of
+/// lists and dictionaries. Released suites rely on such fixtures having the same servers. Any other changed object may hold the calls of
+/// its class, or be disposed with its fixture, so the other fixtures then run their own preparation.
 /// </summary>
 internal sealed class FieldCopier : PreparationRecorder
 {
@@ -22,7 +22,6 @@ internal sealed class FieldCopier : PreparationRecorder
     {
         var fixture = preparation.Fixture;
         var before = FindFields(fixture.GetType()).Select(field => new FieldState(fixture, field)).ToList();
-        var objectsBefore = ObjectGraph.TryRead(before.Select(state => state.Value), fixture);
         await preparation.PrepareAsync(cancellationToken).ConfigureAwait(false);
         var assigned = _assignedFields.GetOrAdd(preparation.Key, static _ => []);
         assigned.UnionWith(before.Where(state => state.WasAssigned).Select(state => state.Field));
@@ -35,16 +34,13 @@ internal sealed class FieldCopier : PreparationRecorder
             .Where(value => IsEmptyCollection(value) && value is not Array).OfType<object>().ToList();
         var canAssign = mustShare || !mayDispose || !values.Values.Any(HoldsDisposable);
         var tied = values.Values.FirstOrDefault(IsTiedToFixture);
-        var kept = mutated.Where((_, index) => copies[index].KeepsObject).ToList();
-        var seeded = canAssign && tied is null ? FindSeededObjects() : null;
-
-        // These classes have had their own servers since d307605a, and may rely on not seeing each other's data.
-        var lacksReset = seeded is not null && !preparation.AreAllServersReset();
         return other =>
         {
             if (!canAssign || !copies.TrueForAll(copy => copy.CanApply(other)))
             {
-                return TryRepeatSeed(other);
+                var causes = canAssign ? mutated.Select(state => state.Field) : values.Keys.Where(key => HoldsDisposable(values[key]));
+                preparation.Warn?.Invoke(DescribeOwnServers(fixture, causes));
+                return false;
             }
 
             if (tied is not null)
@@ -62,38 +58,6 @@ internal sealed class FieldCopier : PreparationRecorder
             return true;
         };
 
-        SeededObjects? FindSeededObjects()
-        {
-            if (kept.Count == 0 || objectsBefore is null || !kept.TrueForAll(state => state.IsPlainData)
-                || ObjectGraph.TryRead(before.Select(state => state.Value).Concat(values.Values), fixture) is not { } objectsAfter)
-            {
-                return null;
-            }
-
-            var objects = new SeededObjects(objectsBefore, objectsAfter);
-            return objects.CanBeRepeated && objects.AreSeeded(kept.Select(state => state.Value)) ? objects : null;
-        }
-
-        bool TryRepeatSeed(object other)
-        {
-            var fields = before.Select(state => (state.Value, state.Field.GetValue(other)));
-            var results = values.Concat(mutated.ToDictionary(state => state.Field, state => state.Value)).ToDictionary();
-            if (lacksReset || seeded?.TryRepeat(fields, results.Values) is not { } findCounterpart)
-            {
-                var causes = canAssign ? mutated.Select(state => state.Field) : values.Keys.Where(key => HoldsDisposable(values[key]));
-                var unshared = values.Keys.Where(key => seeded?.CanShare(values[key]) == false);
-                preparation.Warn?.Invoke(DescribeOwnServers(fixture, causes.Concat(unshared), lacksReset));
-                return false;
-            }
-
-            foreach (var (field, value) in results)
-            {
-                field.SetValue(other, findCounterpart(value));
-            }
-
-            return true;
-        }
-
         // A fake that writes to the first fixture would leave the other fixture's list of calls empty.
         bool IsTiedToFixture(object? value) => ownCollections.Prepend(fixture).Any(owner => Fingerprint.OfPart(owner, value).RefersToOwner);
 
@@ -102,7 +66,7 @@ internal sealed class FieldCopier : PreparationRecorder
     }
 
     /// <summary>Returns all fields except those of this library's base class, which hold the state of the fixture itself.</summary>
-    internal static IEnumerable<FieldInfo> FindFields(Type type)
+    private static IEnumerable<FieldInfo> FindFields(Type type)
     {
         for (var current = type; current is not null && current.Assembly != typeof(FieldCopier).Assembly; current = current.BaseType)
         {
@@ -113,12 +77,11 @@ internal sealed class FieldCopier : PreparationRecorder
         }
     }
 
-    private static string DescribeOwnServers(object fixture, IEnumerable<FieldInfo> causes, bool lacksReset)
+    private static string DescribeOwnServers(object fixture, IEnumerable<FieldInfo> causes)
     {
         var names = causes.Select(field => field.Name.Split('>')[0].TrimStart('<'));
-        var condition = lacksReset ? " unless all servers are reset" : "";
         return $"[{fixture.GetType().Name}] warning: each class starts its own servers, because classes cannot share what OnStartedAsync "
-            + $"leaves in {string.Join(", ", names)}{condition}. A key or an address in a static field is then right for only one class.";
+            + $"leaves in {string.Join(", ", names)}. {Preparation.OwnServersAdvice}";
     }
 
     private static bool IsEmptyCollection(object? value) =>
@@ -127,11 +90,7 @@ internal sealed class FieldCopier : PreparationRecorder
     private static bool HasDisposablePart(Fingerprint content) => content.Parts.Any(part => part.Value is IDisposable or IAsyncDisposable);
 
     /// <summary>Gives another fixture the content of one field.</summary>
-    private sealed record FieldCopy(Func<object, bool> CanApply, Action<object> Apply)
-    {
-        /// <summary>Whether the other fixture gets nothing, and so must have the same object already.</summary>
-        public bool KeepsObject { get; init; }
-    }
+    private sealed record FieldCopy(Func<object, bool> CanApply, Action<object> Apply);
 
     /// <summary>A field before the preparation.</summary>
     private sealed class FieldState(object fixture, FieldInfo member)
@@ -141,12 +100,6 @@ internal sealed class FieldCopier : PreparationRecorder
         private readonly bool _wasEmpty = IsEmptyCollection(member.GetValue(fixture));
 
         public FieldInfo Field => member;
-
-        public object? Value => _value;
-
-        /// <summary>Whether the object has nothing to dispose, no code, and no part of unknown content.</summary>
-        public bool IsPlainData => Fingerprint.OfPart(fixture, _value) is { RefersToOwner: false, FirstOpaquePart: null } content
-            && !content.Parts.Any(part => part.Value is IDisposable or IAsyncDisposable or MethodInfo);
 
         public bool WasAssigned => !Equals(_value, member.GetValue(fixture));
 
@@ -168,7 +121,7 @@ internal sealed class FieldCopier : PreparationRecorder
             if (!mustShare || content.RefersToOwner)
             {
                 // Both fixtures may have got the object from a static field.
-                return new FieldCopy(CanApply: other => member.GetValue(other) == _value, static _ => { }) { KeepsObject = true };
+                return new FieldCopy(CanApply: other => member.GetValue(other) == _value, static _ => { });
             }
 
             return new FieldCopy(CanApply: static _ => true, mayDispose && HasDisposablePart(content) ? static _ => { } : Apply);

@@ -108,7 +108,7 @@ public sealed class DeclarationTests
     [InlineData(InferenceMode.On, Change.Assignment, true)]
     [InlineData(InferenceMode.On, Change.Item, true)]
     [InlineData(InferenceMode.On, Change.Entry, true)]
-    [InlineData(InferenceMode.On, Change.InSet, true)]
+    [InlineData(InferenceMode.On, Change.InSet, false)]
     [InlineData(InferenceMode.On, Change.FixtureInSet, false)]
     [InlineData(InferenceMode.Off, Change.None, true)]
     [InlineData(InferenceMode.Off, Change.Assignment, false)]

@@ -25,18 +25,6 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
         HasKit(spec) || spec.Instances.Any(instance =>
             instance.ResetDataDirectory || instance.RestartAfterEachTest || instance.Reset is not null || instance.IsStartedByCallback);
 
-    /// <summary>Returns whether no instance keeps what a test has done. The baseline of a kit covers all instances of its spec.</summary>
-    public bool ResetsAll(Topology topology)
-    {
-        var servers = new BaselineFactory(topology, kits, options.Value).CreateForAllServers();
-        var ofKits = servers.Where(server => server is not (DataDirectoryBaseline or CallbackBaseline))
-            .Select(server => server.Instance.Name).ToHashSet();
-        var spec = topology.Plan.Spec;
-        var covered = spec.Parts.Where(part => part.Instances.Any(own => ofKits.Contains(own.Name)))
-            .SelectMany(part => part.Instances).Select(own => own.Name).Concat(servers.Select(server => server.Instance.Name));
-        return !options.Value.SharesData && spec.Instances.Select(instance => instance.Name).ToHashSet().IsSubsetOf(covered);
-    }
-
     /// <summary>Returns the baseline of the fixture, which may not be captured yet. The caller has the topology to itself.</summary>
     public TopologyBaseline Get(Topology topology)
     {

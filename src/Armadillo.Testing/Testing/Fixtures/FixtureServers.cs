@@ -1,12 +1,10 @@
 using System.Diagnostics;
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.TestBeds;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;
 
@@ -194,10 +192,18 @@ internal sealed class FixtureServers(FixtureDefinition definition)
     private async Task MoveToPrivateServersAsync(CancellationToken cancellationToken)
     {
         var request = _pooled!.Value.Request;
+        var shared = TestBed!;
         _pooled = null;
         Volatile.Write(ref _testBed, null);
         await Pool.ReleaseAsync(request, mustStop: false).ConfigureAwait(false);
         var plan = TestBedFactory.Create(definition, Run, needsOwnServers: true) with { Sharing = Sharing.ForChangedFixture };
+        if (plan.TestBed.Options.Inference == InferenceMode.On)
+        {
+            // A static field may have the value of either class.
+            plan.TestBed.FailureNote = shared.FailureNote = $"This class has its own servers, because {definition.Name}.OnStartedAsync "
+                + $"changes an object of the fixture. {Preparation.OwnServersAdvice}";
+        }
+
         await StartPrivateAsync(plan, cancellationToken).ConfigureAwait(false);
         await CreateDataAsync(plan.TestBed, cancellationToken).ConfigureAwait(false);
     }
@@ -262,7 +268,6 @@ internal sealed class FixtureServers(FixtureDefinition definition)
             {
                 IsRecorded = definition.CreatesData && AreShared,
                 CanHaveOwnServers = () => CopyConflicts.Find(testBed.Topology.Plan.Spec) is null,
-                AreAllServersReset = () => testBed.Services.GetRequiredService<BaselineStore>().ResetsAll(testBed.Topology),
                 Warn = testBed.WarnOnce,
             };
             await testBed.CreateDataAsync(preparation, cancellationToken).ConfigureAwait(false);

@@ -113,14 +113,14 @@ internal sealed class FixturePreparations
 /// <param name="PrepareAsync">Creates the data.</param>
 internal sealed record Preparation(object Fixture, object Key, Func<CancellationToken, Task> PrepareAsync)
 {
+    public const string OwnServersAdvice = "A key or an address in a static field is then right for only one class. For one fixture and "
+        + "one set of servers, replace IClassFixture with [assembly: AssemblyWideFixture].";
+
     /// <summary>Whether it may change its fixture, and equal fixtures may share the topology.</summary>
     public bool IsRecorded { get; init; }
 
     /// <summary>Returns whether an equal fixture could start servers beside these, which a fixed port prevents.</summary>
     public Func<bool> CanHaveOwnServers { get; init; } = static () => true;
-
-    /// <summary>Returns whether every server is reset, so that the tests of one class cannot leave data for those of another.</summary>
-    public Func<bool> AreAllServersReset { get; init; } = static () => false;
 
     /// <summary>Shows a warning once in the run; null without an adapter.</summary>
     public Action<string>? Warn { get; init; }

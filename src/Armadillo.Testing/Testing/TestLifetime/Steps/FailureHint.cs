@@ -46,6 +46,11 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
             return;
         }
 
+        if (lease.TestBed.FailureNote is { } note)
+        {
+            lease.Report(note);
+        }
+
         LibraryWork.EnterPolling();
         var lines = _logMarks.SelectMany(log => log.Instance.Log.ReadOriginalSince(log.Mark, MaxLogBytes).Lines).Select(line => line.Text);
         var evidence = new HintEvidence(end.FailureChain, string.Join('\n', lines), Topology.Parts.Requests.Requests, _requestCount);

@@ -5,43 +5,47 @@ using System.Text.Json.Nodes;
 
 namespace Armadillo.Testing.ArangoDb.Cleanup;
 
-/// <summary>Reads from an HTTP request what it has created. Items whose names are only in the response stay unknown.</summary>
+/// <summary>Reads from an HTTP request what it has created or removed. Items whose names are only in the response stay unknown.</summary>
 internal static class CreatedItems
 {
-    public static IEnumerable<(string Kind, string Item)> List(ArangoTopology topology, Instance server, HttpResponseMessage response)
+    public static IEnumerable<(string Kind, string Item, bool Exists)> List(
+        ArangoTopology topology, Instance server, HttpResponseMessage response)
     {
-        if (response is not { IsSuccessStatusCode: true, RequestMessage: { RequestUri: { } address } request }
-            || request.Method != HttpMethod.Post || request.Headers.Contains("x-arango-async"))
+        if (response.RequestMessage is not { RequestUri: { } address } request || !topology.Servers.Any(own => own.Instance == server))
         {
             return [];
         }
 
-        var (database, api) = address.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries) switch
-        {
-            ["_db", var name, "_api", var last] => (Uri.UnescapeDataString(name), last),
-            ["_api", var last] => ("_system", last),
-            _ => ("", ""),
-        };
-
-        // The server responds with 200 to an analyzer that it has already.
-        var creates = api is "database" or "user" or "collection" or "view" or "gharial"
-            || (api == "analyzer" && response.StatusCode == HttpStatusCode.Created);
-        if (!creates || !topology.Servers.Any(own => own.Instance == server) || TryRead(request.Content) is not { } body)
+        var path = Array.ConvertAll(address.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries), Uri.UnescapeDataString);
+        var (database, rest) = path is ["_db", var name, .. var inside] ? (name, inside) : ("_system", path);
+        if (rest is not ["_api", "database" or "user" or "collection" or "view" or "gharial" or "analyzer", ..])
         {
             return [];
         }
 
-        return api switch
+        var kind = rest[1] == "gharial" ? "graph" : rest[1];
+        var prefix = kind is "database" or "user" ? "" : $"{database}/";
+        if (rest.Length == 2 && HasCreated(kind, response) && TryRead(request.Content) is { } body)
         {
-            "database" => [(api, $"{body["name"]}")],
-            "user" => [(api, $"{body["user"]}")],
-            "gharial" => TestDatabase.ListCollections(body).Select(name => InDatabase("collection", name))
-                .Append(InDatabase("graph", body["name"])),
-            _ => [InDatabase(api, body["name"])],
-        };
+            // A graph may have found its collections there.
+            return [(kind, $"{prefix}{body[kind == "user" ? "user" : "name"]}", true)];
+        }
 
-        (string, string) InDatabase(string kind, JsonNode? name) => (kind, $"{database}/{name}");
+        if (rest.Length == 2 || (request.Method != HttpMethod.Delete && rest[^1] != "rename"))
+        {
+            return [];
+        }
+
+        // A graph may take its collections along, and an ID does not tell the name.
+        var isNamed = kind != "graph" && !rest[2].All(char.IsAsciiDigit) && !rest[2].Contains("::", StringComparison.Ordinal);
+        return [isNamed || prefix == "" ? (kind, prefix + rest[2], false) : ("database", database, false)];
     }
+
+    /// <summary>The server responds with 200 to an analyzer that it has already.</summary>
+    private static bool HasCreated(string kind, HttpResponseMessage response) =>
+        response is { IsSuccessStatusCode: true, RequestMessage: { } request }
+        && request.Method == HttpMethod.Post && !request.Headers.Contains("x-arango-async")
+        && (kind != "analyzer" || response.StatusCode == HttpStatusCode.Created);
 
     /// <summary>Reads only content that can be written twice. A stream belongs to its sender.</summary>
     private static JsonObject? TryRead(HttpContent? content)

@@ -197,7 +197,7 @@ public sealed class TestDatabase : IRecordableResource
     /// <summary>Closes the connections of the client.</summary>
     internal void Close() => HttpClient.Dispose();
 
-    internal static IEnumerable<JsonNode?> ListCollections(JsonObject graph)
+    private static IEnumerable<JsonNode?> ListCollections(JsonObject graph)
     {
         return GetItems(graph["edgeDefinitions"]).OfType<JsonObject>()
             .SelectMany(edges => GetItems(edges["from"]).Concat(GetItems(edges["to"])).Append(edges["collection"]))

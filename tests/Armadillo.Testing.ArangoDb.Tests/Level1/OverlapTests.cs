@@ -100,21 +100,22 @@ public sealed class OverlapTests : IAsyncLifetime
         var (output, problems) = await Tests.TryRunAsync(
             async () =>
             {
+                await CreateAsync(Database, "collection", "rates");
+                using var dropped = await driver.DeleteAsync("/_api/collection/rates");
                 _testRuns.SetResult();
                 await stranger;
                 using var refused = await PostAsync("/_api/collection", """{ "name": "rates" }""");
                 using var document = await PostAsync("/_api/document/rates", """{ "name": "rates" }""");
                 using var created = await PostAsync("/_db/_system/_api/collection", """{ "name": "orders" }""");
-                var map = new { name = "map", orphanCollections = (string[])["towns"] };
+                var map = new { name = "map", orphanCollections = (string[])["rates"] };
                 using var graph = await Database.HttpClient.PostAsJsonAsync("/_api/gharial", map);
                 Assert.Equal([409, 202, 200], [(int)refused.StatusCode, (int)document.StatusCode, (int)created.StatusCode]);
                 await CreateAsync(Database, "database", "shop");
-                await CreateAsync(Database, "user", "clerk");
             },
             [Tests.Fixture]);
 
         Assert.Equal(
-            ["collection _system/orders", "collection _system/towns", "database shop", "graph _system/map", "user clerk"],
+            ["collection _system/orders", "database shop", "graph _system/map"],
             Assert.IsType<TestLeftoversException>(Assert.Single(problems)).Leftovers.Order(StringComparer.Ordinal));
         Assert.Contains("kept collection _system/rates, which the set-up of Rates", output, StringComparison.Ordinal);
         await AssertCollectionsAsync("rates");
@@ -124,6 +125,23 @@ public sealed class OverlapTests : IAsyncLifetime
             using var body = new StringContent(json);
             return await driver.PostAsync(path, body);
         }
+    }
+
+    [Fact]
+    public async Task What_a_kept_item_may_hold_on_to_is_kept_too()
+    {
+        BeginClass(await CreateGroupAsync(), SetUpAccess.None);
+        var graph = new JsonObject { ["name"] = "map", ["orphanCollections"] = new JsonArray("towns") };
+        var stranger = DuringTestAsync(() => Database.SendAsync(HttpMethod.Post, "_api/gharial", graph));
+
+        await Tests.RunAsync(async () =>
+        {
+            await CreateAsync(Database, "collection", "towns");
+            _testRuns.SetResult();
+            await stranger;
+        });
+
+        await AssertCollectionsAsync("towns");
     }
 
     [Fact]

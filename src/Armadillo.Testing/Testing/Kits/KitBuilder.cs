@@ -294,17 +294,19 @@ public sealed class KitBuilder<TServer>
     /// <summary>Lets the leftover checks tell the items of a test from those that a set-up creates at the same time.</summary>
     /// <param name="list">
     /// Gets a server, the instance that has responded to an HTTP request of the test, and the response, whose content it must not read.
-    /// Returns the items that the request has created on that server, as the checks name them.
+    /// Returns the items that the request has created on that server, or may have removed, as the checks name them. The removal of
+    /// <c>NAME</c> includes every <c>NAME/ITEM</c>.
     /// </param>
-    public KitBuilder<TServer> WithCreatedItems(Func<TServer, Instance, HttpResponseMessage, IEnumerable<(string Kind, string Item)>> list)
+    public KitBuilder<TServer> WithCreatedItems(
+        Func<TServer, Instance, HttpResponseMessage, IEnumerable<(string Kind, string Item, bool Exists)>> list)
     {
         _services.AddSingleton(provider =>
         {
             var servers = provider.GetRequiredService<KitServers<TServer>>();
             return new KitCreatedItems((instance, response) =>
                 from server in servers.GetCurrent()
-                from created in list(server.Value, instance, response)
-                select (created.Kind, servers.GetItemPrefix(server.Key) + created.Item));
+                from change in list(server.Value, instance, response)
+                select change with { Item = servers.GetItemPrefix(server.Key) + change.Item });
         });
         return this;
     }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -8,9 +6,7 @@ namespace Armadillo.Testing.TestLifetime.Steps;
 /// <summary>Removes what the test has left on the servers, and fails it for that unless the options allow it.</summary>
 internal sealed class Leftovers(TopologyLease lease) : RestoringStep
 {
-    /// <summary>What the HTTP requests of the test have created, with whichever client.</summary>
-    private readonly ConcurrentDictionary<(string Kind, string Item), bool> _requestedItems = [];
-
+    private readonly RequestedItems _requested = new(lease);
     private IReadOnlyList<(ILeftoverCheck Check, IReadOnlyCollection<string> Items)> _itemsBefore = [];
     private Func<List<string>> _listVisitors = static () => [];
 
@@ -25,7 +21,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         if (!lease.IsShared && AreChecked(lease.TestBed))
         {
             _listVisitors = lease.Topology.Parts.Use.Visitors.Watch();
-            WatchRequests();
+            _requested.Watch();
             _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken)
                 .ConfigureAwait(false);
         }
@@ -61,28 +57,12 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         lease.Topology.Parts.Use.CreatedItems.Clear();
     }
 
-    private void WatchRequests()
-    {
-        var kits = lease.TestBed.Services.GetServices<KitCreatedItems>().ToList();
-        if (!lease.HasTest || kits.Count == 0)
-        {
-            return;
-        }
-
-        lease.Topology.Parts.Requests.OnResponse = (test, server, response) =>
-        {
-            // Some frameworks run the set-up of a class inside of its first test.
-            if (ReferenceEquals(test, lease.Run.Test) && ResourceOwner.Current is not { Test: null })
-            {
-                kits.SelectMany(kit => kit.List(server, response)).ToList().ForEach(item => _requestedItems[item] = true);
-            }
-        };
-    }
-
     /// <summary>With several servers of a kit, an item begins with the name of its server.</summary>
     private bool BelongsToTest(Leftover leftover) => lease.Topology.Parts.Use.CreatedItems
         .Where(created => created.Kind == leftover.Check.Kind)
         .Any(created => leftover.Item == created.Item || leftover.Item.EndsWith($": {created.Item}", StringComparison.Ordinal));
+
+    private bool WasRequested(Leftover leftover) => _requested.Contains(leftover.Check.Kind, leftover.Item);
 
     /// <summary>Returns the new items that only the test can have created.</summary>
     private async Task<List<Leftover>> FindOwnAsync(CancellationToken cancellationToken)
@@ -97,7 +77,10 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
             return items;
         }
 
-        var own = items.FindAll(item => BelongsToTest(item) || _requestedItems.ContainsKey((item.Check.Kind, item.Item)));
+        // An item of an earlier check, such as a transaction or a graph, may hold on to those of later checks.
+        var firstKept = items.Find(item => !BelongsToTest(item) && !WasRequested(item));
+        var removable = items.TakeWhile(item => item != firstKept).Concat(items.Where(item => item.Check == firstKept?.Check)).ToHashSet();
+        var own = items.FindAll(item => BelongsToTest(item) || (WasRequested(item) && removable.Contains(item)));
         if (own.Count < items.Count)
         {
             lease.Report($"kept {string.Join(", ", items.Except(own))}, which {string.Join(" or ", visitors)} may have created meanwhile");
@@ -123,6 +106,11 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         if (await RemoveAsync(leftovers, cancellationToken).ConfigureAwait(false) is [_, ..] notRemoved)
         {
             throw new InvalidOperationException($"these items could not be removed: {string.Join("; ", notRemoved)}");
+        }
+
+        foreach (var leftover in leftovers)
+        {
+            _requested.Forget(leftover.Check.Kind, leftover.Item);
         }
     }
 

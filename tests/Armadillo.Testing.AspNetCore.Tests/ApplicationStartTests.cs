@@ -64,14 +64,15 @@ public sealed class ApplicationStartTests
         ScriptedProgram.HostBuilderScript.Value = args => Host.CreateDefaultBuilder().ConfigureAppConfiguration(_ =>
         {
             secret = args.Single(text => text.StartsWith("--Key=", StringComparison.Ordinal))["--Key=".Length..];
-            throw new FormatException($"Unknown option {secret}");
+            throw new AggregateException(new FormatException($"Unknown option {secret}"));
         });
         await using var shop = new Scripted(new PostgresSpec { Name = "Shop" }) { UsesHostBuilder = true };
         shop.Settings["Key"] = "{Shop:password}";
 
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.StartAsync());
 
-        Assert.IsType<FormatException>(failure.InnerException);
+        var cause = Assert.IsType<AggregateException>(failure.InnerException);
+        Assert.Contains("FormatException: Unknown option", cause.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(secret, failure.ToString(), StringComparison.Ordinal);
     }
 

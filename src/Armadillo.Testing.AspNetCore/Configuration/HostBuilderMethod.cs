@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text.RegularExpressions;
 using Microsoft.Extensions.Hosting;
 
 namespace Armadillo.Testing.AspNetCore.Configuration;
@@ -43,29 +42,6 @@ internal static class HostBuilderMethod
         {
             Array.ConvertAll(call.Keys, key => Write(key, getValue(key))).CopyTo(call.Arguments, index: 0);
         }
-    }
-
-    /// <summary>Returns the messages of an error without the values of the arguments; null if they quote no argument.</summary>
-    public static string? DescribeMisreadArgument(Exception error, IEnumerable<string> keys)
-    {
-        var text = ListMessages(error);
-        var hidden = keys.Aggregate(text, (rest, key) => Regex.Replace(rest, $"(?i)(?<=-{Regex.Escape(key)}=)[^'\n]*", "…"));
-        return hidden == text
-            ? null
-            : $"{hidden}\nCreateHostBuilder has got the fixture's values as arguments, and the application takes them for its own. "
-                + Remedy;
-    }
-
-    /// <summary>Returns the messages of an error and of its causes.</summary>
-    public static string ListMessages(Exception error)
-    {
-        var messages = new List<string>();
-        for (var cause = error; cause is not null; cause = cause.InnerException)
-        {
-            messages.Add($"{cause.GetType().Name}: {cause.Message}");
-        }
-
-        return string.Join('\n', messages);
     }
 
     private static string Write(string key, string? value) => $"--{key}={value}";

@@ -20,7 +20,7 @@ internal sealed class ApplicationLaunch
     private readonly bool _isCopy;
     private readonly RecentLog _log = new();
     private ApplicationConfiguration? _configuration;
-    private string[] _argumentKeys = [];
+    private PassedArguments? _arguments;
 
     public ApplicationLaunch(WrappedFixture servers, FixtureSettings settings, Type application, bool isCopy)
     {
@@ -57,8 +57,8 @@ internal sealed class ApplicationLaunch
 
         var values = _settings.Resolve();
         var builder = HostBuilderMethod.TryCall(application, values);
-        _argumentKeys = builder is null ? [] : [.. values.Keys];
-        if (_argumentKeys.Length > 0 && !Watch.Options.FailOnForeignServers)
+        _arguments = builder is null || values.Count == 0 ? null : new PassedArguments(values, Watch.HideSecrets);
+        if (_arguments is not null && !Watch.Options.FailOnForeignServers)
         {
             Watch.FailureHint = "CreateHostBuilder has got the fixture's values as arguments, which matters if the application reads its "
                 + $"arguments. {HostBuilderMethod.Remedy}";
@@ -70,7 +70,7 @@ internal sealed class ApplicationLaunch
     /// <summary>Returns whether the start has failed because of an argument, and may be repeated without any.</summary>
     public bool TryWithdrawArguments(Exception error)
     {
-        if (Watch.Options.FailOnForeignServers || HostBuilderMethod.DescribeMisreadArgument(error, _argumentKeys) is null)
+        if (Watch.Options.FailOnForeignServers || _arguments?.AreQuotedBy(error) is not true)
         {
             return false;
         }
@@ -79,19 +79,24 @@ internal sealed class ApplicationLaunch
         return true;
     }
 
-    /// <summary>Replaces an exception that quotes an argument, which may have a password.</summary>
+    /// <summary>Replaces an exception that quotes an argument or its secret. That of a copy keeps its type, for the test.</summary>
     public void ThrowIfArgumentWasMisread(Exception error)
     {
-        if (HostBuilderMethod.DescribeMisreadArgument(error, _argumentKeys) is { } message)
+        if (_arguments?.Describe(error) is not { } text)
         {
-            throw new InvalidOperationException(Watch.HideSecrets($"{message}\n{error.GetBaseException().StackTrace}"));
+            return;
         }
 
-        // The application may have taken the argument apart. Then it has failed before any copy, whose errors a test may expect.
-        var messages = HostBuilderMethod.ListMessages(error);
-        if (!_isCopy && _argumentKeys.Length > 0 && Watch.HideSecrets(messages) != messages)
+        // An AggregateException needs an inner exception.
+        var cause = error.InnerException is null ? null : new InvalidOperationException("The message above includes the causes.");
+        if (error.GetType().GetConstructor([typeof(string), typeof(Exception)])?.Invoke([text, cause]) is Exception sameType)
         {
-            throw HideSecrets(error);
+            throw sameType;
+        }
+
+        if (!_isCopy)
+        {
+            throw new InvalidOperationException(text);
         }
     }
 
@@ -144,12 +149,4 @@ internal sealed class ApplicationLaunch
     private IEnumerable<ConfiguredValue> ListValues() => _settings.AllowedAddresses
         .Select(address => new ConfiguredValue(key: "", address, ValueOrigin.AllowedAddress))
         .Concat(_configuration?.ListValues() ?? []);
-
-    /// <summary>Keeps the type where its constructors allow that.</summary>
-    private Exception HideSecrets(Exception error)
-    {
-        var text = Watch.HideSecrets($"{HostBuilderMethod.ListMessages(error)}\n{error.GetBaseException().StackTrace}");
-        var constructor = error.GetType().GetConstructor([typeof(string), typeof(Exception)]);
-        return constructor?.Invoke([text, null]) as Exception ?? new InvalidOperationException(text);
-    }
 }

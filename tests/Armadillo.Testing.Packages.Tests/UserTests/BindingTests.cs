@@ -10,9 +10,7 @@ public sealed class BindingTests
     [Fact]
     public void Every_type_loads_and_every_referenced_member_exists()
     {
-        // The adapter for VSTest is loaded by the test host, and is no dependency of the tests.
-        var paths = Directory.GetFiles(AppContext.BaseDirectory, "Armadillo.Testing.*.dll")
-            .Where(path => Path.GetFileName(path) != "Armadillo.Testing.TestAdapter.dll").ToList();
+        var paths = Directory.GetFiles(AppContext.BaseDirectory, "Armadillo.Testing.*.dll");
 
         Assert.NotEmpty(paths);
         Assert.All(paths, Bind);

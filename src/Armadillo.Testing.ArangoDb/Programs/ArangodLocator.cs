@@ -64,5 +64,5 @@ internal static class ArangodLocator
     public static string? FindOnPath(string name, string? searchPath) =>
         (searchPath ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
             .Select(directory => Path.Combine(directory, name))
-            .FirstOrDefault(path => File.Exists(path) && File.ResolveLinkTarget(path, returnFinalTarget: true) is not { Exists: false });
+            .FirstOrDefault(InstalledProgram.Exists);
 }

@@ -152,9 +152,7 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         ? real
         : this;
 
-    /// <summary>An uninstalled server may have left its symbolic links.</summary>
-    private bool IsComplete => File.Exists(ServerPath) && File.Exists(GetPath("initdb"))
-        && File.ResolveLinkTarget(ServerPath, returnFinalTarget: true) is not { Exists: false };
+    private bool IsComplete => InstalledProgram.Exists(ServerPath) && File.Exists(GetPath("initdb"));
 
     /// <summary>Reads the version from the path, which usually contains it; otherwise from the program.</summary>
     private PostgresInstallation ReadVersion()

@@ -158,6 +158,22 @@ public sealed class TopologyPlannerTests : IAsyncLifetime
         Assert.Null(ProgramLocator.Find("/bin"));
     }
 
+    [Fact]
+    public void A_symbolic_link_counts_as_a_program_if_the_system_can_follow_it()
+    {
+        var root = Directory.CreateTempSubdirectory();
+        var real = root.CreateSubdirectory("usr/bin").FullName;
+        var linked = Directory.CreateSymbolicLink(Path.Combine(root.FullName, "bin"), real).FullName;
+        File.WriteAllText(Path.Combine(real, "../wrapper"), "");
+        File.CreateSymbolicLink(Path.Combine(real, "client"), "../wrapper");
+        File.CreateSymbolicLink(Path.Combine(real, "uninstalled"), "../missing");
+
+        bool[] results = [SearchPath.Exists(Path.Combine(linked, "client")), SearchPath.Exists(Path.Combine(linked, "uninstalled"))];
+        root.Delete(recursive: true);
+
+        Assert.Equal([true, false], results);
+    }
+
     private static TopologySpec Spec(params InstanceSpec[] instances) => new() { Name = "planned", Instances = instances };
 
     private static InstanceSpec Instance(string name) => new() { Name = name, Role = "role", Program = "/bin/true" };

@@ -170,8 +170,24 @@ internal static class SearchPath
         HostPlatform.IsWindows ? WindowsExecutable.GetFileNames(path, Environment.GetEnvironmentVariable("PATHEXT")) : [path];
 
     /// <summary>Whether a file exists. An uninstalled program may have left its symbolic link, which does not count.</summary>
-    internal static bool Exists(string path) =>
-        File.Exists(path) && FileErrors.ReadOr(true, () => File.ResolveLinkTarget(path, returnFinalTarget: true) is not { Exists: false });
+    /// <remarks>Reading the mode follows the link. <c>File.ResolveLinkTarget</c> would misread <c>..</c> behind another link.</remarks>
+    internal static bool Exists(string path)
+    {
+        try
+        {
+            var exists = File.Exists(path);
+            if (exists && HostPlatform.IsPosix)
+            {
+                _ = File.GetUnixFileMode(path);
+            }
+
+            return exists;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e is not (FileNotFoundException or DirectoryNotFoundException);
+        }
+    }
 
     /// <summary>Whether anybody may execute the file; the system decides about the rest at launch.</summary>
     internal static bool IsExecutable(string path) => Exists(path)

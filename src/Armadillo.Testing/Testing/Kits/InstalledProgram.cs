@@ -39,6 +39,10 @@ public static class InstalledProgram
         : SearchPath.Directories.Concat(HostPlatform.IsWindows ? [] : _directories)
             .SelectMany(directory => SearchPath.GetCandidates(Path.Combine(directory, executable))).FirstOrDefault(SearchPath.Exists);
 
+    /// <summary>Returns whether a file exists. A symbolic link that an uninstalled program has left does not count.</summary>
+    /// <param name="path">The path of the file.</param>
+    public static bool Exists(string path) => SearchPath.Exists(path);
+
     /// <summary>Returns the full path of an executable in the directory of another one, or <see langword="null"/> for none.</summary>
     /// <param name="server">The path that a spec has for its server. For a name or <see langword="null"/>, nothing is found.</param>
     /// <param name="name">The name of the executable.</param>

@@ -68,7 +68,7 @@ public sealed class DesktopEngineTests : ContainerTest
     {
         using var port = EnginePort.Open();
         await using var remote = new ServiceCollection()
-            .AddArmadillo(options => options.Containers.Engine = $"tcp://localhost:{port.Port}").BuildServiceProvider();
+            .AddArmadillo(options => options.Containers.Engine = $"tcp://127.0.0.1:{port.Port}").BuildServiceProvider();
         var spec = new SystemSpec(Shell("true"), new ServerSpec("true")).ToTopologySpec();
         using var client = Engine.Connect();
 
@@ -95,6 +95,25 @@ public sealed class DesktopEngineTests : ContainerTest
         Assert.Contains($"-p {link} ", topology["outside"].Plan.CommandLine, StringComparison.Ordinal);
         var skip = await Assert.ThrowsAsync<TestSkippedException>(() => topology.RecordRequestsAsync(() => Task.CompletedTask));
         Assert.StartsWith("A recording would miss the requests to store from inside", skip.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Needs("container-engine")]
+    public async Task A_container_whose_spec_asks_for_the_direct_port_causes_only_a_warning()
+    {
+        var store = new ServerSpec("redis-server", "--port", "{port}", "--protected-mode", "no") { Name = "store", Container = _shared };
+        var side = new ServerSpec("sh") { Name = "side", Container = _shared, Readiness = Condition.Launched };
+        var spec = new SystemSpec(store, side).ToTopologySpec().ReplaceInstancesInRole("side", instance => instance with
+        {
+            Ports = [],
+            Arguments = plan => ["-c", $"echo {plan.Instances[0].Port}; exec sleep 600"],
+        });
+        await using var topology = await Starter.StartAsync(spec with { AllowLinkFaults = true, ObservesConnections = true });
+
+        topology.Parts.SkipIfClientsAreUnseen(topology["store"], new("A recording", CoversAllServers: false));
+
+        const string Warning = "warning: A recording misses any requests to store from side";
+        Assert.Contains(topology.Events.Events.OfType<Note>(), note => note.Text.StartsWith(Warning, StringComparison.Ordinal));
     }
 
     [Fact]

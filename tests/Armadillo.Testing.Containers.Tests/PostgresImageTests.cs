@@ -88,7 +88,7 @@ public sealed class PostgresImageTests : ContainerTest
     /// <summary>As on Windows. Armadillo.Testing.Desktop.Tests has the same paths on both sides.</summary>
     [Fact]
     [Needs("container-engine")]
-    public async Task With_a_remote_engine_the_slow_path_is_a_fresh_topology_except_during_a_test()
+    public async Task With_a_remote_engine_the_slow_path_is_a_fresh_topology_unless_the_baseline_was_captured()
     {
         await CreateImageAsync();
         using var remote = EnginePort.Open();
@@ -99,6 +99,8 @@ public sealed class PostgresImageTests : ContainerTest
         Assert.Contains("fresh topology", output, StringComparison.Ordinal);
         await tests.RunAsync(async () =>
         {
+            Assert.Equal("700", await tests.Fixture.RunAsync("SHOW max_files_per_process"));
+            await tests.Fixture.CaptureBaselineAsync();
             await tests.Fixture.RunAsync("DROP TABLE t");
             await RunAsSuperuserAsync("DO $$ BEGIN PERFORM lo_create(1); PERFORM lo_export(1, 'stray'); END $$");
             await tests.Fixture.ResetAsync();
@@ -237,8 +239,11 @@ public sealed class PostgresImageTests : ContainerTest
         Replicas = replicas,
         Image = Image,
         StartTimeout = TimeSpan.FromMinutes(5),
-        CacheMigrations = false,
-        Migrations = [Migration.FromSql("CREATE TABLE t AS SELECT 42 AS id")],
+
+        // A remote engine caches nothing, but only a server that may be cached is restarted after its migrations.
+        CacheMigrations = engine is not null,
+        Migrations =
+            [Migration.FromSql("CREATE TABLE t AS SELECT 42 AS id"), Migration.FromSql("ALTER SYSTEM SET max_files_per_process = 700")],
     })
     {
         public async Task<object?> RunAsync(string sql, string server = "db")

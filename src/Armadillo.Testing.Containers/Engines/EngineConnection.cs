@@ -34,7 +34,7 @@ internal sealed class EngineConnection(
     internal bool HasStandbyContainers { get; set; }
 
     /// <summary>The host name or address at which published ports can be reached from here.</summary>
-    internal string PublishedHost { get; } = hostAccess?.Host ?? GetHost(address.Endpoint);
+    internal string PublishedHost { get; } = hostAccess?.Host ?? GetHost(address.Endpoint, IsDesktop(version, information));
 
     /// <summary>The address on which the engine publishes ports, as few as possible. Empty for all addresses.</summary>
     internal string PublishingAddress => hostAccess?.PublishingAddress ?? (PublishedHost == "127.0.0.1" ? PublishedHost : "");
@@ -53,8 +53,7 @@ internal sealed class EngineConnection(
     /// <summary>Whether containers run as processes of this machine and see its files: not in a virtual machine, on another computer or beside the container of these tests.</summary>
     internal bool IsOnThisMachine { get; } = HostPlatform.IsLinux && hostAccess is null && address.Endpoint.Scheme == "unix"
         && version.KernelVersion == File.ReadAllText("/proc/sys/kernel/osrelease").Trim()
-        && version.Platform?.Name?.Contains("Desktop", StringComparison.OrdinalIgnoreCase) != true
-        && !IsDesktopSystem(information.OperatingSystem);
+        && !IsDesktop(version, information);
 
     /// <summary>The memory of the engine's machine in bytes; null if that is this machine, or the engine does not say.</summary>
     internal long? SeparateMemory => IsOnThisMachine || hostAccess is not null || information.MemTotal <= 0 ? null : information.MemTotal;
@@ -107,10 +106,17 @@ internal sealed class EngineConnection(
         operatingSystem?.Contains("Rancher Desktop", StringComparison.OrdinalIgnoreCase) is true
         || operatingSystem?.Contains("Docker Desktop", StringComparison.OrdinalIgnoreCase) is true;
 
-    /// <summary>For any other host than 127.0.0.1, ports are published on all addresses, which opens the firewall's dialog.</summary>
-    private static string GetHost(Uri endpoint) => endpoint.Scheme switch
+    private static bool IsDesktop(VersionResponse version, SystemInfoResponse information) =>
+        version.Platform?.Name?.Contains("Desktop", StringComparison.OrdinalIgnoreCase) is true
+        || IsDesktopSystem(information.OperatingSystem);
+
+    /// <summary>
+    /// For any other host than 127.0.0.1, ports are published on all addresses, which opens the firewall's dialog. Another engine on
+    /// localhost may be forwarded from elsewhere, and then needs all addresses.
+    /// </summary>
+    private static string GetHost(Uri endpoint, bool isDesktop) => endpoint.Scheme switch
     {
-        "tcp" or "http" or "https" when endpoint.Host == "localhost" => "127.0.0.1",
+        "tcp" or "http" or "https" when isDesktop && endpoint.Host == "localhost" => "127.0.0.1",
         "tcp" or "http" or "https" or "ssh" => endpoint.Host,
         _ => "127.0.0.1",
     };

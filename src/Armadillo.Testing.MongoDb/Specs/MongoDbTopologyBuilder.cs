@@ -7,8 +7,8 @@ namespace Armadillo.Testing.MongoDb.Specs;
 /// <summary>Builds the topology of a spec.</summary>
 internal static class MongoDbTopologyBuilder
 {
-    /// <summary>The value of MongoDB's manual. Each collection and each index is a file, and the server does not raise its limit.</summary>
-    private const int RecommendedOpenFiles = 64_000;
+    /// <summary>The usual hard limit of an engine. Each collection and index is a file, and the server does not raise its limit.</summary>
+    private const int OpenFiles = 524_288;
 
     /// <summary>More cannot vote.</summary>
     private const int MaxMembers = 7;
@@ -61,7 +61,7 @@ internal static class MongoDbTopologyBuilder
 
             // In an image, it replaces the entry point, which would run it as a user without access to the directory.
             Program = spec.Executable ?? "mongod",
-            Container = spec.Image is null ? null : new ContainerSpec(spec.Image) { PreferredOpenFiles = RecommendedOpenFiles },
+            Container = spec.Image is null ? null : new ContainerSpec(spec.Image) { PreferredOpenFiles = OpenFiles },
             InstallationAdvice = spec is { Image: null, Executable: null } ? MongoDbProduct.Product.Advice : null,
             Scheme = "mongodb",
             CreateProtocol = () => new MongoProtocol { AddsErrorLabels = spec.AddErrorLabels },

@@ -35,9 +35,11 @@ internal sealed class DataDirectory(
     /// <summary>Whether the data contains the result of the migrations.</summary>
     public bool IsMigrated { get; private set; }
 
-    /// <summary>Returns whether the result of the migrations can be kept. The data of a remote container is on another machine.</summary>
-    public bool CanStore(InstanceDirectories directories) =>
-        _migratedKey is not null && File.Exists(Path.Combine(directories.Data, "PG_VERSION"));
+    /// <summary>Whether the result of the migrations can be kept, if it is on this machine.</summary>
+    public bool CanStore => _migratedKey is not null;
+
+    /// <summary>Returns false for the data of a remote container.</summary>
+    public static bool IsOnThisMachine(InstanceDirectories directories) => File.Exists(Path.Combine(directories.Data, "PG_VERSION"));
 
     /// <summary>Fills the empty data directory of an instance.</summary>
     /// <returns>The password of the superuser.</returns>

@@ -33,13 +33,14 @@ internal static class TemplateDatabase
         var grantedRoles = applicationUser is null ? "rolname !~ '^pg_'" : "false";
         var grantRoles = RoleMemberships.BuildStatement(access, grantedRoles, plan.InheritsRoles, isExistingServer: false);
         await CompleteAsync(access, grantRoles, "file_copy", cancellationToken).ConfigureAwait(false);
-        if (!data.CanStore(server.Directories))
+        var isLocal = DataDirectory.IsOnThisMachine(server.Directories);
+        if (!data.CanStore || (!isLocal && !await HasAlteredSystemAsync(access, cancellationToken).ConfigureAwait(false)))
         {
             return;
         }
 
         var stop = await server.StopAsync(cancellationToken).ConfigureAwait(false);
-        if (stop.IsClean)
+        if (stop.IsClean && isLocal)
         {
             await data.StoreAsync(server.Directories, access.SuperuserPassword, cancellationToken).ConfigureAwait(false);
         }
@@ -177,6 +178,13 @@ internal static class TemplateDatabase
         {
             throw new MigrationException($"Migration '{migration}' failed: {e.Message}{NamedDatabases.FindHint(e.Message)}", e);
         }
+    }
+
+    /// <summary>The settings of a migration's <c>ALTER SYSTEM</c> take effect with the restart.</summary>
+    private static async Task<bool> HasAlteredSystemAsync(PostgresAccess access, CancellationToken cancellationToken)
+    {
+        const string Query = "SELECT name FROM pg_file_settings WHERE sourcefile LIKE '%postgresql.auto.conf'";
+        return await access.QueryAsync(access.Names.MaintenanceDatabase, Query, cancellationToken).ConfigureAwait(false) is [_, ..];
     }
 }
 

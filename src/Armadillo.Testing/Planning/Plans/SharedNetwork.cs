@@ -77,10 +77,11 @@ internal static class SharedNetwork
 
     /// <summary>Skips the test if requests of clients reach a server without passing a link that is watched.</summary>
     /// <param name="spec">The topology.</param>
-    /// <param name="instances">All its instances.</param>
+    /// <param name="instances">Its instances, except for those that have completed.</param>
     /// <param name="server">The server.</param>
     /// <param name="watch">What needs to see the requests.</param>
-    public static void SkipIfClientsAreUnseen(
+    /// <returns>A warning if the code of a spec gives a container the direct port, perhaps on purpose; otherwise null.</returns>
+    public static string? SkipIfClientsAreUnseen(
         TopologySpec spec, IEnumerable<InstancePlan> instances, InstancePlan server, RequestWatch watch)
     {
         if (IsAdvertisedToTests(server))
@@ -89,18 +90,25 @@ internal static class SharedNetwork
         }
 
         var callers = FindDirectCallers(spec, instances, server);
-        if (callers.Find(caller => caller.Spec.CreateProtocol is null) is { } application)
+        var applications = callers.FindAll(caller => caller.Spec.CreateProtocol is null);
+        if (applications.Find(caller => RefersTo(caller.Spec, server.Spec)) is { } application)
         {
             throw CreateSkip(application.Spec.Name, Remedy);
         }
 
-        if (!watch.CoversAllServers && callers.Find(caller => MayForward(spec, caller.Spec, server.Spec)) is { Spec.Name: var proxy })
+        if (!watch.CoversAllServers && callers.Except(applications).FirstOrDefault(IsProxy) is { Spec.Name: var proxy })
         {
             throw CreateSkip(proxy, $"{Remedy} Or select the requests to the server that the client connects to.");
         }
 
-        TestSkippedException CreateSkip(string client, string remedy) =>
-            new($"{watch.Subject} would miss the requests to {server.Spec.Name} from {client}: {Reason}. {remedy}");
+        return applications is [var other, ..] ? Describe("misses any", other.Spec.Name, Remedy) : null;
+
+        bool IsProxy(InstancePlan caller) => MayForward(spec, caller.Spec, server.Spec);
+
+        TestSkippedException CreateSkip(string client, string remedy) => new(Describe("would miss the", client, remedy));
+
+        string Describe(string verb, string client, string remedy) =>
+            $"{watch.Subject} {verb} requests to {server.Spec.Name} from {client}: {Reason}. {remedy}";
     }
 
     /// <summary>Names each container of the network that gets the loopback address of a process. It may never use that address.</summary>

@@ -8,6 +8,7 @@ internal static class SharedNetworkFaults
     public static void SkipIfUnreachable(FaultHost host, LinkFaultRequest request)
     {
         var plans = host.Instances.Select(instance => instance.Plan).ToList();
+        var running = host.Instances.Where(instance => !instance.Parts.HasCompleted).Select(instance => instance.Plan);
         foreach (var route in request.Scope.Routes)
         {
             if (plans.Find(plan => plan.Spec.Name == route.To) is not { Allocation.IsInSharedNetwork: true } server)
@@ -26,7 +27,7 @@ internal static class SharedNetworkFaults
                 throw CreateSkip(request, $"{from.Name} to {route.To}", SharedNetwork.Remedy);
             }
 
-            var callers = route.From is null ? SharedNetwork.FindDirectCallers(host.Spec, plans, server) : [];
+            var callers = route.From is null ? SharedNetwork.FindDirectCallers(host.Spec, running, server) : [];
             if (callers.Count > 0 && !IsFailoverTo(request, callers))
             {
                 var names = string.Join(", ", callers.Select(caller => caller.Spec.Name));

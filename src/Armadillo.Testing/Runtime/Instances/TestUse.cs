@@ -23,8 +23,8 @@ internal sealed class TestUse(string topology)
     /// <summary>Whether a sweep is resetting the data for its next run.</summary>
     public bool IsResetBySweep { get; set; }
 
-    /// <summary>Whether a running test has asked for the current reset.</summary>
-    public bool IsResetDuringTest { get; set; }
+    /// <summary>Whether code has captured data that a fresh topology would lack, or is doing so.</summary>
+    public bool HasCapturedData { get; set; }
 
     /// <summary>Returns whether a fresh topology could not stand in for a reset, because this one's addresses or data are needed.</summary>
     public Func<bool> IsIrreplaceable { get; set; } = static () => false;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Instances;
-using Armadillo.Testing.Native;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Specs;
 
@@ -29,7 +28,7 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
         var startTimestamp = parts.Services.Time.GetTimestamp();
         parts.SetState(TopologyState.Starting);
         parts.Requests.Start();
-        WarnOfUnreachableProcesses();
+        SharedNetwork.DescribeUnreachableProcesses(parts.Plan.Instances).ToList().ForEach(parts.Warn);
         var problems = new List<Exception>();
         try
         {
@@ -95,15 +94,6 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
             .Select(text => new InvalidOperationException(text));
         return new TopologyStartException(
             parts.Name, parts.Workspace.Directory, [.. problems, .. crashes, .. unreachable, .. stop.Problems], survivors, parts.Secrets);
-    }
-
-    private void WarnOfUnreachableProcesses()
-    {
-        foreach (var text in SharedNetwork.DescribeUnreachableProcesses(parts.Plan.Instances))
-        {
-            parts.Events.Append(new Note($"warning: {text}"));
-            (parts.Host.WarnOnce ?? ConsoleLine.WriteAlways)($"[{parts.Name}] warning: {text}");
-        }
     }
 
     /// <returns>Why the start was aborted; null when it was not.</returns>

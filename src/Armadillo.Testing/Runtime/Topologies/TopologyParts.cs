@@ -7,6 +7,7 @@ using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Faults;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Links;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Secrets;
@@ -128,8 +129,21 @@ internal sealed class TopologyParts : IDisposable
     public string ServerDescription => Plan.Spec.ServerDescription ?? string.Join(", ", Plan.Instances.Select(Describe).Distinct(StringComparer.Ordinal));
 
     /// <inheritdoc cref="InstanceHost.SkipIfClientsAreUnseen"/>
-    public void SkipIfClientsAreUnseen(Instance server, RequestWatch watch) =>
-        SharedNetwork.SkipIfClientsAreUnseen(Plan.Spec, Instances.Select(instance => instance.Plan), server.Plan, watch);
+    public void SkipIfClientsAreUnseen(Instance server, RequestWatch watch)
+    {
+        var plans = Instances.Where(instance => !instance.Parts.HasCompleted).Select(instance => instance.Plan);
+        if (SharedNetwork.SkipIfClientsAreUnseen(Plan.Spec, plans, server.Plan, watch) is { } warning)
+        {
+            Warn(warning);
+        }
+    }
+
+    /// <summary>Adds a warning to the timeline, and shows it on the console.</summary>
+    public void Warn(string text)
+    {
+        Events.Append(new Note($"warning: {text}"));
+        (Host.WarnOnce ?? ConsoleLine.WriteAlways)($"[{Name}] warning: {text}");
+    }
 
     /// <summary>Returns whether containers or drivers are known to reach a server without passing its links.</summary>
     public bool IsReachedDirectly(Instance server) => SharedNetwork.IsAdvertisedToTests(server.Plan)

@@ -62,6 +62,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
             return;
         }
 
+        testBed.Topology.Parts.Use.HasCapturedData = true;
         if (scope is not null && await TryCaptureInSetUpAsync(scope, testBed).ConfigureAwait(false))
         {
             resets.ForbidReplacement();
@@ -137,16 +138,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
 
     private static async Task ResetDuringTestAsync(TopologyLease lease)
     {
-        lease.Topology.Parts.Use.IsResetDuringTest = true;
-        try
-        {
-            await lease.ResetAsync().ConfigureAwait(false);
-        }
-        finally
-        {
-            lease.Topology.Parts.Use.IsResetDuringTest = false;
-        }
-
+        await lease.ResetAsync().ConfigureAwait(false);
         if (lease.TestBed.NeedsReplacement)
         {
             throw lease.TestBed.CreateReplacementException("Fresh servers cannot be started during a test.");

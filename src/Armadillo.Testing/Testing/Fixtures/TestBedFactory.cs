@@ -163,9 +163,9 @@ internal static class TestBedFactory
     }
 
     /// <summary>Only kits can tell that their files hold all that a set-up has done.</summary>
-    private static bool IsIrreplaceable(TestBed testBed, Topology topology) =>
-        !testBed.CanBeReplaced || topology.Parts.Use.IsResetDuringTest
-        || (SetUpData.Of(testBed).IsNeededOn(topology) && !topology.Instances.Any(instance => instance.Plan.Spec.ResetDataDirectory));
+    private static bool IsIrreplaceable(TestBed testBed, Topology topology) => !testBed.CanBeReplaced
+        || (SetUpData.Of(testBed) is { HasSaved: true } data && data.IsNeededOn(topology)
+            && !topology.Instances.Any(instance => instance.Plan.Spec.ResetDataDirectory));
 
     private static FixtureIdentity Identify(FixtureDefinition definition, TestBed testBed, ServiceRegistrations registrations)
     {

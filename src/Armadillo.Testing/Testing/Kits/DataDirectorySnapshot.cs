@@ -1,3 +1,4 @@
+using Armadillo.Testing.Instances;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Workspaces;
 
@@ -21,6 +22,8 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
     /// <summary>The copy of a directory in a container.</summary>
     private string Archive => Path.Combine(directory, "data.tar");
 
+    private TestUse Use => instance.Parts.Host.Use;
+
     private IRemoteDirectories? Remote => instance.Parts.Run?.Process.RemoteDirectories;
 
     private string? WhyUnreachable
@@ -42,6 +45,12 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         var run = instance.Parts.HasProcess ? instance.Parts.Run : null;
         var canBeSuspended = run is null or { Process.SuspendsDescendants: true, Debugger: null };
         _whyMissing = WhyUnreachable ?? (canBeSuspended ? null : "the server cannot be suspended for a copy");
+        if (Remote is not null && !Use.HasCapturedData && !Use.IsIrreplaceable())
+        {
+            // The copy would suspend the server for seconds, and a fresh topology can stand in for it.
+            _whyMissing ??= $"{NotShared}; call CaptureBaselineAsync first to save a copy";
+        }
+
         if (_whyMissing is not null)
         {
             return;
@@ -106,9 +115,9 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
     private async Task RestartAsync(string? obstacle, string? source, CancellationToken cancellationToken)
     {
         // Suites may rely on the fresh topology that takes the place of this restore, since it also clears the container's other files.
-        if (Remote is not null && !instance.Parts.Host.Use.IsIrreplaceable())
+        if (Remote is not null && !Use.IsIrreplaceable())
         {
-            obstacle = NotShared;
+            obstacle ??= NotShared;
         }
 
         if (obstacle is not null)

@@ -153,6 +153,7 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
             after = data.Store.Add(before);
         }
 
+        after.Topology.Parts.Use.HasCapturedData = true;
         await CaptureAsync(after, isIdle).ConfigureAwait(false);
         data.Store.Activate(after);
         var save = new Save(before, after, application)

@@ -73,6 +73,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     public async Task UpdateAsync(CancellationToken cancellationToken)
     {
         var isFinal = Baseline.State == BaselineState.Final;
+        testBed.Topology.Parts.Use.HasCapturedData = true;
         await CaptureAsync(cancellationToken).ConfigureAwait(false);
         testBed.ForbidReplacement($"Fresh servers would lack what {fixture}.OnceAsync has written.");
         if (!isFinal)

@@ -72,7 +72,7 @@ public sealed class ApplicationStartTests
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.StartAsync());
 
         var cause = Assert.IsType<AggregateException>(failure.InnerException);
-        Assert.Contains("FormatException: Unknown option", cause.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Unknown option", Assert.IsType<FormatException>(cause.InnerException).Message, StringComparison.Ordinal);
         Assert.DoesNotContain(secret, failure.ToString(), StringComparison.Ordinal);
     }
 

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Armadillo.Testing.AspNetCore.Configuration;
 
 /// <summary>Finds the arguments of <c>CreateHostBuilder</c> in the error of a start.</summary>
@@ -7,41 +5,32 @@ namespace Armadillo.Testing.AspNetCore.Configuration;
 /// <param name="hideSecrets">Masks the secrets in a text.</param>
 internal sealed class PassedArguments(Dictionary<string, string> values, Func<string, string> hideSecrets)
 {
-    public bool AreQuotedBy(Exception error) => ListMessages(error) is var text && HideValues(text) != text;
+    private const string Hint = "CreateHostBuilder has got the fixture's values as arguments, and the application may take them for its "
+        + $"own. {HostBuilderMethod.Remedy}";
 
-    /// <summary>Returns the error without the values; null if it shows neither an argument nor the secret of one.</summary>
-    public string? Describe(Exception error)
+    public bool AreQuotedBy(Exception error) => IsQuoted(error.Message) || (error.InnerException is { } cause && AreQuotedBy(cause));
+
+    /// <summary>Returns the error itself unless it shows an argument or the secret of one. Types stay where they can be created.</summary>
+    public Exception HideIn(Exception error)
     {
-        var text = ListMessages(error);
-        if (AreQuotedBy(error))
+        var cause = error.InnerException is { } inner ? HideIn(inner) : null;
+        if (cause == error.InnerException && !IsQuoted(error.Message) && !ShowsSecret(error.Message))
         {
-            text = $"{HideValues(text)}\nCreateHostBuilder has got the fixture's values as arguments, and the application takes them for "
-                + $"its own. {HostBuilderMethod.Remedy}";
-        }
-        else if (!values.Values.SelectMany(ListSecrets).Any(text.Contains) || hideSecrets(text) == text)
-        {
-            return null;
+            return error;
         }
 
-        return hideSecrets($"{text}\n{error.GetBaseException().StackTrace}");
-    }
-
-    private static string ListMessages(Exception error)
-    {
-        var messages = new List<string>();
-        for (var cause = error; cause is not null; cause = cause.InnerException)
-        {
-            messages.Add($"{cause.GetType().Name}: {cause.Message}");
-        }
-
-        return string.Join('\n', messages);
+        var message = values.Aggregate(error.Message, (text, argument) =>
+            text.Replace($"-{argument.Key}={argument.Value}", $"-{argument.Key}=…", StringComparison.OrdinalIgnoreCase));
+        message = hideSecrets(IsQuoted(message) ? $"{message}\n{Hint}\n{error.StackTrace}" : $"{message}\n{error.StackTrace}");
+        return error.GetType().GetConstructor([typeof(string), typeof(Exception)])?.Invoke([message, cause]) as Exception
+            ?? new InvalidOperationException($"{error.GetType().Name}: {message}", cause);
     }
 
     private static string[] Split(string value) => value.Split([';', ',', '=', ':', '@', ' '], StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The application may have taken an argument apart.</summary>
-    private IEnumerable<string> ListSecrets(string value) => Split(value).Except(Split(hideSecrets(value)));
+    private bool IsQuoted(string text) => values.Keys.Any(key => text.Contains($"-{key}=", StringComparison.OrdinalIgnoreCase));
 
-    private string HideValues(string text) =>
-        values.Keys.Aggregate(text, (rest, key) => Regex.Replace(rest, $"(?i)(?<=-{Regex.Escape(key)}=)[^'\n]*", "…"));
+    /// <summary>The application may have taken an argument apart.</summary>
+    private bool ShowsSecret(string text) => hideSecrets(text) != text
+        && values.Values.SelectMany(value => Split(value).Except(Split(hideSecrets(value)))).Any(text.Contains);
 }

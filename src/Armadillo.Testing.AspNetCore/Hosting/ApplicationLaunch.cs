@@ -57,8 +57,14 @@ internal sealed class ApplicationLaunch
 
         var values = _settings.Resolve();
         var builder = HostBuilderMethod.TryCall(application, values);
-        _arguments = builder is null || values.Count == 0 ? null : new PassedArguments(values, Watch.HideSecrets);
-        if (_arguments is not null && !Watch.Options.FailOnForeignServers)
+        if (builder is null || values.Count == 0)
+        {
+            return builder;
+        }
+
+        // The fixture's application has accepted the same arguments, and a test may expect the exact error of a copy.
+        _arguments = _isCopy ? null : new PassedArguments(values, Watch.HideSecrets);
+        if (!Watch.Options.FailOnForeignServers)
         {
             Watch.FailureHint = "CreateHostBuilder has got the fixture's values as arguments, which matters if the application reads its "
                 + $"arguments. {HostBuilderMethod.Remedy}";
@@ -79,24 +85,12 @@ internal sealed class ApplicationLaunch
         return true;
     }
 
-    /// <summary>Replaces an exception that quotes an argument or its secret. That of a copy keeps its type, for the test.</summary>
-    public void ThrowIfArgumentWasMisread(Exception error)
+    /// <summary>Replaces an exception that quotes an argument or its secret.</summary>
+    public void ThrowIfArgumentIsShown(Exception error)
     {
-        if (_arguments?.Describe(error) is not { } text)
+        if (_arguments?.HideIn(error) is { } masked && masked != error)
         {
-            return;
-        }
-
-        // An AggregateException needs an inner exception.
-        var cause = error.InnerException is null ? null : new InvalidOperationException("The message above includes the causes.");
-        if (error.GetType().GetConstructor([typeof(string), typeof(Exception)])?.Invoke([text, cause]) is Exception sameType)
-        {
-            throw sameType;
-        }
-
-        if (!_isCopy)
-        {
-            throw new InvalidOperationException(text);
+            throw masked;
         }
     }
 

@@ -129,15 +129,29 @@ public abstract class WebFixtureBase<TProgram> : WebApplicationFactory<TProgram>
             _launch.Watch.End();
             if (_launch.TryWithdrawArguments(e))
             {
-                return Start(factory, onStarted);
+                return StartWithoutArguments(factory, onStarted);
             }
 
-            _launch.ThrowIfArgumentWasMisread(e);
+            _launch.ThrowIfArgumentIsShown(e);
             throw;
         }
         finally
         {
             _launch = outer;
+        }
+    }
+
+    private ApplicationLaunch StartWithoutArguments(WebApplicationFactory<TProgram> factory, Action<IConfiguration>? onStarted)
+    {
+        try
+        {
+            return Start(factory, onStarted);
+        }
+        catch
+        {
+            // The arguments were not the cause.
+            FixtureSettings.HasMisreadArgument = false;
+            throw;
         }
     }
 

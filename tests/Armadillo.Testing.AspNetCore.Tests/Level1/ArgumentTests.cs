@@ -32,6 +32,19 @@ public sealed class ArgumentTests
         Assert.Contains("return Program.CreateHostBuilder([])", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_error_of_a_copy_stays_as_it_is_and_later_copies_keep_the_arguments()
+    {
+        await using var shop = new WithHostBuilder();
+        await shop.StartAsync();
+        var error = new ArgumentException("Region is missing in --ConnectionStrings:Notes=fixture");
+        await using var failing = shop.WithWebHostBuilder(web => web.ConfigureServices(_ => throw error));
+        await using var later = shop.WithWebHostBuilder(_ => { });
+
+        Assert.Same(error, Record.Exception(() => failing.Services));
+        Assert.Equal("fixture", later.Services.GetRequiredService<IConfiguration>()["Early"]);
+    }
+
     private sealed class WithHostBuilder : Scripted
     {
         public WithHostBuilder()

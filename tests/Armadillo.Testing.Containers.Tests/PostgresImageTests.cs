@@ -106,6 +106,13 @@ public sealed class PostgresImageTests : ContainerTest
             await tests.Fixture.ResetAsync();
             Assert.Equal(42, await tests.Fixture.RunAsync("SELECT id FROM t"));
             Assert.Equal(0L, await RunAsSuperuserAsync("SELECT count(*) FROM pg_ls_dir('.') name WHERE name = 'stray'"));
+
+            var data = await RunAsSuperuserAsync("SHOW data_directory");
+            await RunAsSuperuserAsync($"CREATE TABLESPACE elsewhere LOCATION '{data}/pg_commit_ts'");
+            await tests.Fixture.CaptureBaselineAsync();
+            await tests.Fixture.RunAsync("DROP TABLE t");
+            var refusal = await Assert.ThrowsAsync<TopologyUnusableException>(() => tests.Fixture.ResetAsync());
+            Assert.Contains("is a symbolic link", refusal.Message, StringComparison.Ordinal);
         });
 
         async Task<object?> RunAsSuperuserAsync(string sql)
@@ -256,6 +263,7 @@ public sealed class PostgresImageTests : ContainerTest
         protected override void ConfigureServices(IServiceCollection services) => services
             .Configure<ArmadilloOptions>(options => options.Containers.Engine = engine ?? options.Containers.Engine)
             .Configure<ArmadilloOptions>(options => options.Containers.HasSeparatePaths = engine is not null)
+            .Configure<ArmadilloOptions>(options => options.Containers.IsEngineNearby = true)
             .Configure<TestOptions>(options => (options.VerifyReset, options.CleanupTimeout) = (true, TimeSpan.FromMinutes(5)));
     }
 }

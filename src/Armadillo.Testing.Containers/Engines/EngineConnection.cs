@@ -58,6 +58,10 @@ internal sealed class EngineConnection(
     /// <summary>The memory of the engine's machine in bytes; null if that is this machine, or the engine does not say.</summary>
     internal long? SeparateMemory => IsOnThisMachine || hostAccess is not null || information.MemTotal <= 0 ? null : information.MemTotal;
 
+    /// <summary>Whether the engine is reached without a network, so that it copies files quickly.</summary>
+    internal bool IsNearby { get; set; } = address.Endpoint.Scheme is "unix" or "npipe"
+        || (address.Endpoint.IsLoopback && IsDesktop(version, information));
+
     /// <summary>Whether the engine runs Windows containers.</summary>
     internal bool RunsWindowsContainers { get; } = string.Equals(information.OSType, "windows", StringComparison.OrdinalIgnoreCase);
 

@@ -10,6 +10,12 @@ namespace Armadillo.Testing.Containers.Launch;
 /// <summary>Saves and replaces the directories of a container through the engine's API.</summary>
 internal sealed class RemoteDirectories(EngineConnection connection, string containerId, ContainerPaths paths) : IRemoteDirectories
 {
+    /// <summary>The clients of a suspended server must not wait for long.</summary>
+    private const int MaxMebibytes = 256;
+
+    /// <inheritdoc/>
+    public bool AreNearby => connection.IsNearby;
+
     private IContainerOperations Containers => connection.Client.Containers;
 
     /// <inheritdoc/>
@@ -17,7 +23,18 @@ internal sealed class RemoteDirectories(EngineConnection connection, string cont
     {
         using var source = await OpenAsync(paths.Map(directory), cancellationToken).ConfigureAwait(false);
         using var target = File.Create(archive);
-        await source.CopyToAsync(target, cancellationToken).ConfigureAwait(false);
+        var buffer = new byte[256 * 1024];
+        while (await source.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and var count)
+        {
+            await target.WriteAsync(buffer.AsMemory(0, count), cancellationToken).ConfigureAwait(false);
+            if (target.Position > MaxMebibytes * 1024 * 1024)
+            {
+                throw new InvalidOperationException($"it has more than {MaxMebibytes} MiB");
+            }
+        }
+
+        target.Position = 0;
+        await ThrowIfLinkedAsync(target, cancellationToken).ConfigureAwait(false);
     });
 
     /// <inheritdoc/>
@@ -50,6 +67,19 @@ internal sealed class RemoteDirectories(EngineConnection connection, string cont
         catch (Exception e) when (EngineError.IsEngineError(e))
         {
             throw new InvalidOperationException($"the engine did not copy a directory of a container: {EngineError.Describe(e)}", e);
+        }
+    }
+
+    /// <summary>A link, such as that of a tablespace, may lead to data that the archive lacks.</summary>
+    private static async Task ThrowIfLinkedAsync(Stream archive, CancellationToken cancellationToken)
+    {
+        using var reader = new TarReader(archive, leaveOpen: true);
+        while (await reader.GetNextEntryAsync(copyData: false, cancellationToken).ConfigureAwait(false) is { } entry)
+        {
+            if (entry.EntryType == TarEntryType.SymbolicLink)
+            {
+                throw new InvalidOperationException($"{entry.Name} is a symbolic link");
+            }
         }
     }
 

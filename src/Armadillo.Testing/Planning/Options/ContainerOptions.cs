@@ -36,6 +36,9 @@ public sealed class ContainerOptions
 
     /// <summary>Whether containers get paths of their own. The tests of this library set it to do on Linux what Windows needs.</summary>
     internal bool HasSeparatePaths { get; set; } = !HostPlatform.IsPosix;
+
+    /// <summary>Whether an engine at a TCP address counts as a virtual machine here. The tests of this library set it.</summary>
+    internal bool IsEngineNearby { get; set; }
 }
 
 /// <summary>When images are pulled from their registry.</summary>

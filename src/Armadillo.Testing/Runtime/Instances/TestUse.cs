@@ -26,6 +26,9 @@ internal sealed class TestUse(string topology)
     /// <summary>Whether code has captured data that a fresh topology would lack, or is doing so.</summary>
     public bool HasCapturedData { get; set; }
 
+    /// <summary>Whether a reset has replaced the data directory in a container, and has left its other files as they were.</summary>
+    public bool WasRestoredThroughEngine { get; set; }
+
     /// <summary>Returns whether a fresh topology could not stand in for a reset, because this one's addresses or data are needed.</summary>
     public Func<bool> IsIrreplaceable { get; set; } = static () => false;
 

@@ -11,7 +11,7 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 {
     private const string NotShared = "its container does not share it with this machine";
 
-    /// <summary>Much data or a distant engine must not use up the time of the capture.</summary>
+    /// <summary>A slow engine must not use up the time of the capture.</summary>
     private static readonly TimeSpan _remoteCopyTimeout = TimeSpan.FromSeconds(10);
 
     private string? _whyMissing = "it was not saved";
@@ -45,7 +45,11 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         var run = instance.Parts.HasProcess ? instance.Parts.Run : null;
         var canBeSuspended = run is null or { Process.SuspendsDescendants: true, Debugger: null };
         _whyMissing = WhyUnreachable ?? (canBeSuspended ? null : "the server cannot be suspended for a copy");
-        if (Remote is not null && !Use.HasCapturedData && !Use.IsIrreplaceable())
+        if (Remote is { AreNearby: false })
+        {
+            _whyMissing ??= NotShared;
+        }
+        else if (Remote is not null && !Use.HasCapturedData && !Use.IsIrreplaceable())
         {
             // The copy would suspend the server for seconds, and a fresh topology can stand in for it.
             _whyMissing ??= $"{NotShared}; call CaptureBaselineAsync first to save a copy";
@@ -139,6 +143,7 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
     {
         if (Remote is { } remote)
         {
+            Use.WasRestoredThroughEngine = true;
             return remote.ReplaceAsync(Data, source is null ? null : Archive, _excludedFiles, cancellationToken);
         }
 

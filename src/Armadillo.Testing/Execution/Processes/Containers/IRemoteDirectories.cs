@@ -3,8 +3,11 @@ namespace Armadillo.Testing.Processes;
 /// <summary>The directories of a server whose container has copies of those on this machine. Each method takes the path here.</summary>
 internal interface IRemoteDirectories
 {
+    /// <summary>Whether <see cref="SaveAsync"/> needs no network, and so suspends a server only briefly.</summary>
+    bool AreNearby { get; }
+
     /// <summary>Writes a directory into an archive. The server must be suspended or have exited.</summary>
-    /// <exception cref="InvalidOperationException">The engine refused.</exception>
+    /// <exception cref="InvalidOperationException">The engine refused, or the directory is large or has a symbolic link.</exception>
     Task SaveAsync(string directory, string archive, CancellationToken cancellationToken);
 
     /// <summary>Replaces a directory of a server that has exited.</summary>

@@ -227,6 +227,7 @@ internal sealed class ServerHandover(AssemblyRun run, FixturePlan plan, PooledTe
         }
 
         Baseline.MakeProvisional(hasOnlyFixtureData: true);
-        return !TestBed.NeedsReplacement && !HasKeptObjects && await Baseline.IsUntouchedAsync(cancellationToken).ConfigureAwait(false);
+        return !TestBed.NeedsReplacement && !HasKeptObjects && !Topology.Parts.Use.WasRestoredThroughEngine
+            && await Baseline.IsUntouchedAsync(cancellationToken).ConfigureAwait(false);
     }
 }

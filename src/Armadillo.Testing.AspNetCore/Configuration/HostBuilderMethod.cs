@@ -9,8 +9,8 @@ namespace Armadillo.Testing.AspNetCore.Configuration;
 /// </summary>
 internal static class HostBuilderMethod
 {
-    public const string Remedy =
-        "To pass none, override CreateHostBuilder in the fixture, and return Program.CreateHostBuilder([]).UseEnvironment(\"Development\").";
+    public const string Remedy = "To pass none, override CreateHostBuilder in the fixture, and return "
+        + "Program.CreateHostBuilder([]).UseEnvironment(\"Development\").";
 
     /// <returns>Null if the application has no such method, or refuses the arguments.</returns>
     public static IHostBuilder? TryCall(Assembly application, Dictionary<string, string> values)

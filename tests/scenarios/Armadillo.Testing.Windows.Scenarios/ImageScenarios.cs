@@ -1,4 +1,6 @@
+using System.Reflection;
 using Armadillo.Testing.Redis;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Windows.Scenarios;
 
@@ -48,5 +50,11 @@ public sealed class ImageScenarios
         Image = "armadillo-tests/redis:7",
         Password = "made-up-password",
         Settings = new Dictionary<string, string> { ["timeout"] = "4321" },
-    });
+    })
+    {
+        /// <summary>Wine reaches the engine over TCP, which stands in for the named pipe of Docker Desktop.</summary>
+        protected override void ConfigureServices(IServiceCollection services) => services.Configure<ArmadilloOptions>(options =>
+            options.Containers.GetType().GetProperty("IsEngineNearby", BindingFlags.Instance | BindingFlags.NonPublic)!
+                .SetValue(options.Containers, true));
+    }
 }

@@ -93,8 +93,10 @@ public sealed class DesktopEngineTests : ContainerTest
 
         var link = topology["store"].Plan.Allocation.PeerPort;
         Assert.Contains($"-p {link} ", topology["outside"].Plan.CommandLine, StringComparison.Ordinal);
-        var skip = await Assert.ThrowsAsync<TestSkippedException>(() => topology.RecordRequestsAsync(() => Task.CompletedTask));
-        Assert.StartsWith("A recording would miss the requests to store from inside", skip.Message, StringComparison.Ordinal);
+        await using var block = await topology.Faults.BlockAsync(topology["store"]);
+        block.AllowNoEffect();
+        const string Warning = "misses any connections from inside to store";
+        Assert.Contains(topology.Events.Events.OfType<Note>(), note => note.Text.Contains(Warning, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -89,7 +89,7 @@ public sealed class OverlapTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Beside_a_set_up_a_test_is_checked_for_what_its_own_requests_have_created()
+    public async Task Beside_a_set_up_what_the_requests_of_a_test_have_created_is_removed_and_listed()
     {
         BeginClass(await CreateGroupAsync(), SetUpAccess.None);
         using var driver = new HttpClient { BaseAddress = Tests.Fixture.Server.Endpoint };
@@ -114,9 +114,8 @@ public sealed class OverlapTests : IAsyncLifetime
             },
             [Tests.Fixture]);
 
-        Assert.Equal(
-            ["collection _system/orders", "database shop", "graph _system/map"],
-            Assert.IsType<TestLeftoversException>(Assert.Single(problems)).Leftovers.Order(StringComparer.Ordinal));
+        Assert.Empty(problems);
+        Assert.Matches("(?s)database shop.*graph _system/map.*collection _system/orders", output);
         Assert.Contains("kept collection _system/rates, which the set-up of Rates", output, StringComparison.Ordinal);
         await AssertCollectionsAsync("rates");
 

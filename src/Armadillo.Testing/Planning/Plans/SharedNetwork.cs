@@ -29,6 +29,10 @@ internal static class SharedNetwork
             && (IsInPart(part, other.Name) || RefersTo(instance, other) || RefersTo(other, instance)));
     }
 
+    /// <summary>Returns whether a container is an application that gets a server from a placeholder. The tests may not need it.</summary>
+    public static bool MayBeIdle(InstancePlan caller, InstancePlan server) =>
+        caller.Spec.CreateProtocol is null && RefersTo(caller.Spec, server.Spec);
+
     /// <summary>Returns the context with the addresses that work for its instance.</summary>
     public static PlanContext GetView(PlanContext context)
     {
@@ -80,7 +84,7 @@ internal static class SharedNetwork
     /// <param name="instances">Its instances, except for those that have completed.</param>
     /// <param name="server">The server.</param>
     /// <param name="watch">What needs to see the requests.</param>
-    /// <returns>A warning if the code of a spec gives a container the direct port, perhaps on purpose; otherwise null.</returns>
+    /// <returns>A warning if the container of an application has the direct port, which it may never use; otherwise null.</returns>
     public static string? SkipIfClientsAreUnseen(
         TopologySpec spec, IEnumerable<InstancePlan> instances, InstancePlan server, RequestWatch watch)
     {
@@ -91,11 +95,6 @@ internal static class SharedNetwork
 
         var callers = FindDirectCallers(spec, instances, server);
         var applications = callers.FindAll(caller => caller.Spec.CreateProtocol is null);
-        if (applications.Find(caller => RefersTo(caller.Spec, server.Spec)) is { } application)
-        {
-            throw CreateSkip(application.Spec.Name, Remedy);
-        }
-
         if (!watch.CoversAllServers && callers.Except(applications).FirstOrDefault(IsProxy) is { Spec.Name: var proxy })
         {
             throw CreateSkip(proxy, $"{Remedy} Or select the requests to the server that the client connects to.");

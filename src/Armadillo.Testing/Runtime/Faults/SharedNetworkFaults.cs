@@ -5,7 +5,7 @@ namespace Armadillo.Testing.Faults;
 /// <summary>Skips the tests whose link faults would miss the connections between the containers of a <see cref="SharedNetwork"/>.</summary>
 internal static class SharedNetworkFaults
 {
-    public static void SkipIfUnreachable(FaultHost host, LinkFaultRequest request)
+    public static void SkipIfUnreachable(FaultHost host, LinkFaultRequest request, Action<string> warn)
     {
         var plans = host.Instances.Select(instance => instance.Plan).ToList();
         var running = host.Instances.Where(instance => !instance.Parts.HasCompleted).Select(instance => instance.Plan);
@@ -28,6 +28,13 @@ internal static class SharedNetworkFaults
             }
 
             var callers = route.From is null ? SharedNetwork.FindDirectCallers(host.Spec, running, server) : [];
+            foreach (var application in callers.FindAll(caller => SharedNetwork.MayBeIdle(caller, server)))
+            {
+                callers.Remove(application);
+                warn($"The {request.Description} misses any connections from {application.Spec.Name} to {route.To}: "
+                    + $"{SharedNetwork.Reason}. {SharedNetwork.Remedy}");
+            }
+
             if (callers.Count > 0 && !IsFailoverTo(request, callers))
             {
                 var names = string.Join(", ", callers.Select(caller => caller.Spec.Name));

@@ -284,7 +284,7 @@ internal sealed class TopologyFaults : IFaults
         var links = _links ?? throw new InvalidOperationException(
             $"The instances of topology '{_host.Spec.Name}' are reached directly. Put [AllowLinkFaults] on the class of the fixture, "
             + "or set the property AllowLinkFaults of its spec to true, so that their connections can be disturbed.");
-        SharedNetworkFaults.SkipIfUnreachable(_host, request);
+        SharedNetworkFaults.SkipIfUnreachable(_host, request, _host.Warn);
         if (!TopologyLinks.CanIdentifyCallers && request.Scope.Routes.Any(route => route.From is { IsInstance: true }))
         {
             throw new TestSkippedException(

@@ -62,7 +62,7 @@ internal sealed class TopologyParts : IDisposable
 
         Secrets.AddFiles();
         Links = plan.Spec.AllowLinkFaults ? new TopologyLinks([.. Instances.Select(AsLinkEndpoint)], services.Time) : null;
-        Faults = new TopologyFaults(new FaultHost(plan.Spec, Instances, Host, WaitForFaultAsync), Links);
+        Faults = new TopologyFaults(new FaultHost(plan.Spec, Instances, Host, WaitForFaultAsync) { Warn = Warn }, Links);
         Requests = new RequestLog(Instances);
     }
 

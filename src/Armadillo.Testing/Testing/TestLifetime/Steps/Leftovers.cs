@@ -9,6 +9,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
     private readonly RequestedItems _requested = new(lease);
     private IReadOnlyList<(ILeftoverCheck Check, IReadOnlyCollection<string> Items)> _itemsBefore = [];
     private Func<List<string>> _listVisitors = static () => [];
+    private bool _hasOverlapped;
 
     /// <summary>Returns whether tests with exclusive access are checked. On servers that others run, new items may be theirs.</summary>
     public static bool AreChecked(TestBed testBed) =>
@@ -72,7 +73,8 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
 
         // A set-up that asks for a reset is a visitor itself.
         var callerCount = lease.HasTest ? 0 : 1;
-        if (visitors.Count <= callerCount)
+        _hasOverlapped = visitors.Count > callerCount;
+        if (!_hasOverlapped)
         {
             return items;
         }
@@ -141,7 +143,9 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         lease.Topology.Events.Append(new Note(problem.Message));
 
         // Earlier releases let a class share its servers whatever its services needed, and so never checked it.
-        if (lease.TestBed.Options.Leftovers == LeftoverMode.Fail && !lease.IsExclusiveForServices)
+        // Beside a visitor, they failed a test only for what it had created with a kit's methods.
+        var wasUnchecked = lease.IsExclusiveForServices || (_hasOverlapped && !leftovers.Any(BelongsToTest));
+        if (lease.TestBed.Options.Leftovers == LeftoverMode.Fail && !wasUnchecked)
         {
             end.Problems.Add(problem);
         }

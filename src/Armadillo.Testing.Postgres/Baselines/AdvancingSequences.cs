@@ -13,9 +13,11 @@ internal sealed class AdvancingSequences(AdvancingCounters counters, string data
 
     public bool IsBehind(Relation sequence) => counters.IsBehind(GetName(sequence));
 
-    /// <summary>Records how far the sequences have come. Call this before they are locked, which restarts them.</summary>
-    public Task ObserveAsync(NpgsqlConnection connection, IEnumerable<Relation> sequences, CancellationToken cancellationToken) =>
-        ObserveAsync(connection, sequences, "pg_sequence_last_value(seqrelid)", cancellationToken);
+    /// <summary>Returns whether <c>setval</c> can replace a restart: no session has cached values, and a position is known.</summary>
+    public bool NeedsNoRestart(Relation sequence) => !sequence.HasCache && stored.FindProgress(sequence) is not null;
+
+    /// <summary>Returns the query, if any, that records how far the sequences have come. It must precede their restart.</summary>
+    public List<BatchedStatement> Observe(IEnumerable<Relation> sequences) => Observe(sequences, "pg_sequence_last_value(seqrelid)");
 
     /// <summary>Records the IDs of rows that a seed has numbered by itself. A sequence that keeps advancing would run into them.</summary>
     public async Task ObserveSeedsAsync(NpgsqlConnection connection, IEnumerable<Relation> sequences, CancellationToken cancellationToken)
@@ -31,54 +33,54 @@ internal sealed class AdvancingSequences(AdvancingCounters counters, string data
         var cases = await connection.QueryAsync(Query, row => row.GetString(0), cancellationToken).ConfigureAwait(false);
         if (cases.Count > 0)
         {
-            await ObserveAsync(connection, sequences, $"CASE seqrelid::bigint {string.Join(' ', cases)} END", cancellationToken)
+            await connection.RunAsync(Observe(sequences, $"CASE seqrelid::bigint {string.Join(' ', cases)} END"), cancellationToken)
                 .ConfigureAwait(false);
         }
     }
 
-    /// <summary>Returns the statements that advance the observed sequences after they have been restored.</summary>
-    public List<string> BuildAdvanceStatements(IEnumerable<Relation> sequences)
+    /// <summary>Returns the statement that advances an observed sequence; null if the sequence returns to its baseline.</summary>
+    public string? BuildAdvanceStatement(Relation sequence)
     {
-        var statements = new List<string>();
-        foreach (var sequence in sequences.Where(sequence => _baselines.ContainsKey(sequence.Id)))
+        if (!_baselines.TryGetValue(sequence.Id, out var baseline))
         {
-            var position = counters.ChoosePosition(GetName(sequence), _baselines[sequence.Id]);
-            if (position != _baselines[sequence.Id])
-            {
-                var lastValue = (position - 1) * sequence.Increment;
-                statements.Add(string.Create(CultureInfo.InvariantCulture, $"SELECT setval({sequence.Id}, {lastValue})"));
-            }
+            return null;
         }
 
-        return statements;
+        var position = counters.ChoosePosition(GetName(sequence), baseline);
+        if (position == baseline)
+        {
+            return null;
+        }
+
+        // Even where the sequence already is, this makes the server log its next step, which shows the next reset that it was used.
+        return string.Create(CultureInfo.InvariantCulture, $"SELECT setval({sequence.Id}, {(position - 1) * sequence.Increment})");
     }
 
     private string GetName(Relation sequence) => $"{database}.{sequence.Name}";
 
-    private async Task ObserveAsync(
-        NpgsqlConnection connection, IEnumerable<Relation> sequences, string lastUsedValue, CancellationToken cancellationToken)
+    private List<BatchedStatement> Observe(IEnumerable<Relation> sequences, string lastUsedValue)
     {
         var byId = sequences.ToDictionary(sequence => sequence.Id);
         if (byId.Count == 0)
         {
-            return;
+            return [];
         }
 
-        var rows = await connection.QueryAsync(
-            $"""
+        var query = $"""
             SELECT seqrelid, seqstart, CASE WHEN seqincrement > 0 THEN seqmax ELSE seqmin END, {lastUsedValue}
             FROM pg_sequence WHERE NOT seqcycle AND seqrelid IN ({string.Join(", ", byId.Keys)})
-            """,
-            row => (Id: row.GetFieldValue<uint>(0), Start: row.GetInt64(1), End: row.GetInt64(2), Used: row.GetFieldValue<long?>(3)),
-            cancellationToken).ConfigureAwait(false);
-        foreach (var row in rows)
+            """;
+        return [new BatchedStatement(query, Read)];
+
+        void Read(NpgsqlDataReader row)
         {
-            var sequence = byId[row.Id];
+            var sequence = byId[row.GetFieldValue<uint>(0)];
+            var (start, end) = (row.GetInt64(1), row.GetInt64(2));
             Int128 direction = sequence.Increment;
-            var baseline = _baselines[row.Id] = stored.FindProgress(sequence) ?? row.Start * direction;
-            if (row.Used is { } used)
+            var baseline = _baselines[sequence.Id] = stored.FindProgress(sequence) ?? start * direction;
+            if (!row.IsDBNull(3))
             {
-                counters.Observe(GetName(sequence), baseline, (used * direction) + 1, row.End * direction);
+                counters.Observe(GetName(sequence), baseline, (row.GetInt64(3) * direction) + 1, end * direction);
             }
         }
     }

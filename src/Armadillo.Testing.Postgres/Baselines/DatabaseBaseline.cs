@@ -130,7 +130,7 @@ internal sealed class DatabaseBaseline(
             {
                 // The reason for the slow path may be a transaction that holds a lock.
                 await connection.ExecuteAsync(["SET lock_timeout = '500ms'"], cancellationToken).ConfigureAwait(false);
-                await Advancing.ObserveAsync(connection, _relations.Where(IsSequence), cancellationToken).ConfigureAwait(false);
+                await connection.RunAsync(Advancing.Observe(_relations.Where(IsSequence)), cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -204,7 +204,7 @@ internal sealed class DatabaseBaseline(
         }
 
         var connection = await resetConnection.GetAsync().ConfigureAwait(false);
-        var transaction = new ResetTransaction(connection, wal);
+        var transaction = new ResetTransaction(connection, wal, Advancing);
         var locked = new List<Relation>();
         for (var round = 1; files.Count > 0; round++)
         {
@@ -223,14 +223,12 @@ internal sealed class DatabaseBaseline(
                 break;
             }
 
-            if (Advancing is not null)
+            locked.AddRange(added);
+            if (await transaction.LockAsync(added, cancellationToken).ConfigureAwait(false))
             {
-                await Advancing.ObserveAsync(connection, added.Where(IsSequence), cancellationToken).ConfigureAwait(false);
+                await wal.ReadAsync(cancellationToken).ConfigureAwait(false);
             }
 
-            await transaction.LockAsync(added, cancellationToken).ConfigureAwait(false);
-            locked.AddRange(added);
-            await wal.ReadAsync(cancellationToken).ConfigureAwait(false);
             files = wal.Take(id);
         }
 
@@ -370,12 +368,13 @@ internal sealed class DatabaseBaseline(
     {
         var sequences = relations.FindAll(relation => IsSequence(relation) && !transaction.IsBusy(relation));
         var tables = relations.FindAll(relation => !IsSequence(relation));
-        var first = _sequences.BuildRestoreStatements(sequences).Concat(Advancing?.BuildAdvanceStatements(sequences) ?? [])
-            .Prepend(ResetTransaction.PrepareWriting);
-        await _rows.RestoreAsync(connection, transaction, first, plan, note, cancellationToken).ConfigureAwait(false);
+        var positions = sequences
+            .Select(sequence => Advancing?.BuildAdvanceStatement(sequence) ?? _sequences.BuildRestoreStatement(sequence));
+        transaction.Defer([new(ResetTransaction.PrepareWriting), .. positions.OfType<string>().Select(BatchedStatement.Perform)]);
+        await _rows.RestoreAsync(connection, transaction, plan, note, cancellationToken).ConfigureAwait(false);
         var storage = await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
 
-        // RESTART has given the sequences new files.
+        // RESTART gives a sequence a new file.
         var restarted = sequences.Select(sequence => sequence.Id).ToHashSet();
         _relations = _relations.ConvertAll(relation =>
             restarted.Contains(relation.Id) ? relation with { File = storage[relation.Id].File } : relation);

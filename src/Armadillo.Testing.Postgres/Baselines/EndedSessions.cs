@@ -30,6 +30,11 @@ internal sealed record EndedSessions(Dictionary<uint, long> Terminated, int Chec
         }
     }
 
+    public static BatchedQuery<Row> CreateQuery() =>
+        new(Query, static row => new Row(row.GetFieldValue<uint>(0), row.GetInt64(1), row.GetInt32(2)));
+
+    public static EndedSessions From(List<Row> rows) => new(rows.ToDictionary(row => row.Database, row => row.Count), rows[0].Checkpointer);
+
     public static string DescribeTermination(Instance server) => $"the test terminated sessions of {server.Name}";
 
     public bool HasCrashSince(EndedSessions earlier) => Checkpointer != earlier.Checkpointer;
@@ -37,11 +42,8 @@ internal sealed record EndedSessions(Dictionary<uint, long> Terminated, int Chec
     public bool HasTerminationSince(EndedSessions earlier, IEnumerable<uint> databases) =>
         databases.Any(database => Terminated.GetValueOrDefault(database) > earlier.Terminated.GetValueOrDefault(database));
 
-    private static async Task<EndedSessions> QueryAsync(SuperuserClient client, CancellationToken cancellationToken)
-    {
-        var rows = await client.QueryAsync(
-            Query, row => (Id: row.GetFieldValue<uint>(0), Count: row.GetInt64(1), Checkpointer: row.GetInt32(2)), cancellationToken)
-            .ConfigureAwait(false);
-        return new EndedSessions(rows.ToDictionary(row => row.Id, row => row.Count), rows[0].Checkpointer);
-    }
+    private static async Task<EndedSessions> QueryAsync(SuperuserClient client, CancellationToken cancellationToken) =>
+        From(await client.QueryAsync(CreateQuery(), cancellationToken).ConfigureAwait(false));
+
+    public sealed record Row(uint Database, long Count, int Checkpointer);
 }

@@ -15,6 +15,8 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
     private List<string>? _capturedSlots;
     private string? _snapshotObstacle;
 
+    protected override bool OwnsServerState => false;
+
     private RunDatabases RunDatabases => ((PostgresLease)Instance.Plan.Lease!).Databases;
 
     private PostgresNames Names => Server.Access.Names;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Postgres.Databases;
+using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
 
@@ -22,34 +23,43 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
 
     public async Task CaptureAsync(CancellationToken cancellationToken)
     {
-        _capturedAt = _checkedAt = await ReadClockAsync(cancellationToken).ConfigureAwait(false);
+        _capturedAt = _checkedAt = (await client.QueryAsync(CreateClockQuery(), cancellationToken).ConfigureAwait(false))[0];
         _capturedClients = pgBouncer is null ? [] : await pgBouncer.ListClientsAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the queries that list them. Both must run in one transaction.</summary>
+    /// <param name="databases">The OIDs of the databases that are reset.</param>
+    public TransactionList CreateList(IEnumerable<uint> databases)
+    {
+        var sql = string.Create(
+            CultureInfo.InvariantCulture,
+            $"""
+            SELECT pid, coalesce(client_port, -1), backend_xid IS NOT NULL, {ToMicroseconds("backend_start")} > $1,
+                xact_start < clock_timestamp() - interval '1 second', state LIKE 'idle%'
+            FROM pg_stat_get_activity(NULL)
+            WHERE backend_type = 'client backend' AND application_name <> '{PostgresAccess.ApplicationName}'
+                AND datid IN ({string.Join(", ", databases)})
+                AND {ToMicroseconds("xact_start")} BETWEEN $2 AND coalesce(nullif($3, 0), {ToMicroseconds("now()")})
+            """);
+        var begin = _checkedAt;
+        return new TransactionList(CreateClockQuery(), CreateQuery(end: 0), CreateQuery);
+
+        BatchedQuery<OpenSession> CreateQuery(long end) => new(sql, OpenSession.Read, _capturedAt, begin, end);
     }
 
     /// <summary>
     /// Gives them a second to end, so that the reset also undoes what a test has set off in the background. Then ends those of the test.
     /// </summary>
-    /// <param name="databases">The OIDs of the databases that are reset.</param>
+    /// <param name="list">The list, whose queries have run.</param>
     /// <param name="sharesPools">Whether tests can borrow connections from the pool of an application in the test process.</param>
     /// <param name="note">Gets what the output of the test should say.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     public async Task<string?> SettleAsync(
-        IEnumerable<uint> databases, bool sharesPools, Action<string> note, CancellationToken cancellationToken)
+        TransactionList list, bool sharesPools, Action<string> note, CancellationToken cancellationToken)
     {
-        var begin = _checkedAt;
-        _checkedAt = await ReadClockAsync(cancellationToken).ConfigureAwait(false);
-        object[] times = [_capturedAt, begin, _checkedAt];
-        var query = string.Create(
-            CultureInfo.InvariantCulture,
-            $"""
-            SELECT pid, coalesce(client_port, -1), backend_xid IS NOT NULL, {ToMicroseconds("backend_start")} > $1,
-                xact_start < clock_timestamp() - interval '1 second', state LIKE 'idle%'
-            FROM pg_stat_activity
-            WHERE backend_type = 'client backend' AND application_name <> '{PostgresAccess.ApplicationName}'
-                AND datid IN ({string.Join(", ", databases)}) AND {ToMicroseconds("xact_start")} BETWEEN $2 AND $3
-            """);
-        var sessions = await ListAsync(query, times, cancellationToken).ConfigureAwait(false);
+        _checkedAt = list.Clock.Rows[0];
+        var sessions = list.Sessions.Rows;
         var ofTest = sessions.ToDictionary(session => session.Pid, session => session.IsNew ? isTestConnection(session.Port) : false);
         if (sessions.Count > 0 && pgBouncer is not null)
         {
@@ -66,7 +76,7 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
         while (sessions.Exists(session => !session.IsOld && (session.HasWritten || ofTest.GetValueOrDefault(session.Pid) == true)))
         {
             await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            sessions = await ListAsync(query, times, cancellationToken).ConfigureAwait(false);
+            sessions = await client.QueryAsync(list.Repeat(_checkedAt), cancellationToken).ConfigureAwait(false);
         }
 
         // Such a connection is as old as the application, but a transaction that has written and then stands still was forgotten.
@@ -89,15 +99,22 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
 
     private static string ToMicroseconds(string time) => $"(extract(epoch FROM {time}) * 1000000)::bigint";
 
-    private Task<List<Session>> ListAsync(string query, object[] times, CancellationToken cancellationToken) => client.QueryAsync(
-        query,
-        times,
-        row => new Session(row.GetInt32(0), row.GetInt32(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4), row.GetBoolean(5)),
-        cancellationToken);
+    /// <summary>The server reads its sessions once in a transaction, so only the start of the transaction is surely earlier.</summary>
+    private static BatchedQuery<long> CreateClockQuery() => new($"SELECT {ToMicroseconds("now()")}", static row => row.GetInt64(0));
+}
 
-    private async Task<long> ReadClockAsync(CancellationToken cancellationToken) =>
-        (await client.QueryAsync($"SELECT {ToMicroseconds("clock_timestamp()")}", row => row.GetInt64(0), cancellationToken)
-            .ConfigureAwait(false))[0];
+/// <summary>The transactions that began between the last reset and a time of the server, and are still open.</summary>
+/// <param name="Clock">Returns that time.</param>
+/// <param name="Sessions">Returns their sessions.</param>
+/// <param name="Repeat">Takes that time, and creates a query for those that are open later.</param>
+internal sealed record TransactionList(
+    BatchedQuery<long> Clock, BatchedQuery<OpenSession> Sessions, Func<long, BatchedQuery<OpenSession>> Repeat)
+{
+    public bool IsEmpty => Sessions.Rows.Count == 0;
+}
 
-    private sealed record Session(int Pid, int Port, bool HasWritten, bool IsNew, bool IsOld, bool IsIdle);
+internal sealed record OpenSession(int Pid, int Port, bool HasWritten, bool IsNew, bool IsOld, bool IsIdle)
+{
+    public static OpenSession Read(NpgsqlDataReader row) =>
+        new(row.GetInt32(0), row.GetInt32(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4), row.GetBoolean(5));
 }

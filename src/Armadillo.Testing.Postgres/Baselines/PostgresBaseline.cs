@@ -63,6 +63,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     protected bool RestoresSequences => AdvancingCounters is null;
 
+    /// <summary>Whether <see cref="ReadServerStateAsync"/> returns the <see cref="UnloggedState"/> of the whole server.</summary>
+    protected virtual bool OwnsServerState => true;
+
     protected PostgresServer Server => server;
 
     protected SuperuserClient Client => server.SuperuserClient;
@@ -201,7 +204,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             return true;
         }
 
-        _serverChange ??= await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
+        _serverChange ??= await FindServerChangeAsync(checkedState: null, cancellationToken).ConfigureAwait(false);
         if (_serverChange is not null || _run != CurrentRun || _wal.HasUncommitted)
         {
             return true;
@@ -372,19 +375,34 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     private async Task<string?> PrepareResetAsync(CancellationToken cancellationToken)
     {
-        if (await DiscardDeadConnectionsAsync(cancellationToken).ConfigureAwait(false) is { } obstacle)
+        var wasRestarted = _run != CurrentRun;
+        var check = await CheckAsync(cancellationToken).ConfigureAwait(false);
+        if (await DiscardDeadConnectionsAsync(check.Ended, cancellationToken).ConfigureAwait(false) is { } obstacle)
         {
             return obstacle;
         }
 
+        var hasDeleted = await DeleteDatabasesOfTestAsync(cancellationToken).ConfigureAwait(false);
+        if (wasRestarted || hasDeleted)
+        {
+            check = await CheckAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         var mustRecount = false;
-        await DeleteDatabasesOfTestAsync(cancellationToken).ConfigureAwait(false);
-        var ids = _databases.Select(database => database.Id);
-        var reason = await _transactions.SettleAsync(ids, HasApplicationInTestProcess, OnTerminated, cancellationToken)
-            .ConfigureAwait(false)
-            ?? _serverChange
-            ?? await ReadLogAsync(cancellationToken).ConfigureAwait(false)
-            ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
+        var reason = await _transactions.SettleAsync(check.Transactions, HasApplicationInTestProcess, OnTerminated, cancellationToken)
+            .ConfigureAwait(false) ?? _serverChange;
+        if (!check.Transactions.IsEmpty)
+        {
+            // They may have committed or been prepared since.
+            check = check with { HasReadLog = false, State = null };
+        }
+
+        if (!check.HasReadLog)
+        {
+            reason ??= await ReadLogAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        reason ??= await FindServerChangeAsync(check.State, cancellationToken).ConfigureAwait(false);
         if (mustRecount)
         {
             _endedSessions = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
@@ -398,6 +416,14 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             NoteDisconnection(note);
         }
     }
+
+    private Task<ServerCheck> CheckAsync(CancellationToken cancellationToken) => ServerCheck.RunAsync(
+        Client,
+        _transactions,
+        _databases.ConvertAll(database => database.Id),
+        _serverChange is null ? _wal : null,
+        readsState: OwnsServerState,
+        cancellationToken);
 
     /// <summary>The baselines of the replicas work meanwhile: they resume a paused replay, and find those that need a new copy.</summary>
     private async Task<string?> FindLaggingReplicaAsync(CancellationToken cancellationToken)
@@ -466,31 +492,36 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             .ConfigureAwait(false);
     }
 
-    private async Task DeleteDatabasesOfTestAsync(CancellationToken cancellationToken)
+    /// <returns>Whether there were any.</returns>
+    private async Task<bool> DeleteDatabasesOfTestAsync(CancellationToken cancellationToken)
     {
         if (Topology.Events.CurrentTest is not { } test)
         {
-            return;
+            return false;
         }
 
+        var hasDeleted = false;
         foreach (var instance in server.Instances.All.Where(instance => instance.Test == test).Except(_instances))
         {
             await instance.DeleteAsync(cancellationToken).ConfigureAwait(false);
             Note($"database instance {instance.InstanceName} deleted");
+            hasDeleted = true;
         }
 
         // Another checkpoint of the test may have them.
         foreach (var database in HasOnlyFastPath ? [] : server.GetCreatedDatabases(test))
         {
             await database.DisposeAsync().ConfigureAwait(false);
+            hasDeleted = true;
         }
+
+        return hasDeleted;
     }
 
     /// <summary>Empties the pools if the server has ended sessions. Connections that are in use stay open.</summary>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
-    private async Task<string?> DiscardDeadConnectionsAsync(CancellationToken cancellationToken)
+    private async Task<string?> DiscardDeadConnectionsAsync(EndedSessions ended, CancellationToken cancellationToken)
     {
-        var ended = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         if (_run != CurrentRun)
         {
             _run = CurrentRun;
@@ -532,9 +563,11 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     }
 
     /// <summary>Looks for changes outside of the databases that have a fast path.</summary>
-    private async Task<string?> FindServerChangeAsync(CancellationToken cancellationToken)
+    private async Task<string?> FindServerChangeAsync(List<(string Kind, string Item)>? checkedState, CancellationToken cancellationToken)
     {
-        var unloggedState = await ReadServerStateAsync(cancellationToken).ConfigureAwait(false);
+        var unloggedState = checkedState is null
+            ? await ReadServerStateAsync(cancellationToken).ConfigureAwait(false)
+            : await _unloggedReader.AddSettingsAsync(checkedState, cancellationToken).ConfigureAwait(false);
         if (UnloggedState.FindChangedKind(_unloggedState, unloggedState) is { } kind)
         {
             return $"the test changed {kind}";

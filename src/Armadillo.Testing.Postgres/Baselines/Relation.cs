@@ -55,7 +55,7 @@ internal sealed record Relation(
             c.oid IN (SELECT indrelid FROM pg_index WHERE indexrelid IN (SELECT oid FROM pg_class WHERE relam IN (
                 SELECT oid FROM pg_am WHERE (oid >= 16384 AND amname <> 'bloom')
                     OR (amname = 'gin' AND current_setting('gin_fuzzy_search_limit') <> '0')))),
-            c.relpersistence = 'p' AND current_setting('wal_level') = 'logical'
+            c.relpersistence = 'p' AND current_setting('wal_level') = 'logical', coalesce(s.seqcache, 1) > 1
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_sequence s ON s.seqrelid = c.oid
         WHERE c.relkind IN ('r', 'm', 'S') AND c.relpersistence <> 't' AND NOT c.relisshared
         """;
@@ -71,6 +71,9 @@ internal sealed record Relation(
 
     /// <summary>Whether logical replication can see its changes. Most output plugins need no publication for that.</summary>
     public bool IsDecodable { get; private init; }
+
+    /// <summary>Whether it is a sequence of which sessions keep values for later.</summary>
+    public bool HasCache { get; private init; }
 
     /// <summary>Lists the relations of the connection's database.</summary>
     public static Task<List<Relation>> ListAsync(
@@ -96,6 +99,7 @@ internal sealed record Relation(
             ExclusionNames = names,
             HasApproximateIndex = row.GetBoolean(10),
             IsDecodable = row.GetBoolean(11),
+            HasCache = row.GetBoolean(12),
         };
     }
 }

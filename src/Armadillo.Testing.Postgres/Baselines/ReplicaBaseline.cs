@@ -127,8 +127,9 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
         }
 
         // An open transaction would hold up the replay of the reset.
-        var reason = await _transactions.SettleAsync(ended.Terminated.Keys, sharesPools: false, Note, cancellationToken)
-            .ConfigureAwait(false);
+        var open = _transactions.CreateList(ended.Terminated.Keys);
+        await Client.RunAsync([open.Clock.Statement, open.Sessions.Statement], cancellationToken).ConfigureAwait(false);
+        var reason = await _transactions.SettleAsync(open, sharesPools: false, Note, cancellationToken).ConfigureAwait(false);
         _endedSessions = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         if (status.IsPaused)
         {

@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// The transaction in which the fast path rewrites a database. Its locks let readers go on and make writers wait. It never waits long
 /// for a lock, but lets go of all and begins again, so that no application becomes the victim of a deadlock with it.
 /// </summary>
-internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wal)
+internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wal, AdvancingSequences? advancing)
 {
     /// <summary>Lets the statements that follow wait a little for rows that a long transaction has locked.</summary>
     public const string PrepareWriting = "SET LOCAL lock_timeout = '500ms'";
@@ -22,8 +22,10 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
         """;
 
     private readonly List<Relation> _wanted = [];
+    private readonly List<BatchedStatement> _pending = [];
     private List<uint> _busy = [];
     private bool _hasBegun;
+    private bool _wasRefused;
 
     /// <summary>The tables to which it has given new files.</summary>
     public List<Relation> Rewritten { get; } = [];
@@ -31,9 +33,10 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
     /// <summary>Whether a long transaction uses the relation, so that it is not locked.</summary>
     public bool IsBusy(Relation relation) => _busy.Contains(relation.Id);
 
-    /// <summary>Locks tables and sequences, besides those that it has locked before. Sequences are at their start afterwards.</summary>
+    /// <summary>Locks tables and sequences, besides those that it has locked before. Each sequence needs a position afterwards.</summary>
+    /// <returns>Whether the log must be read again, because others may have written before they were locked out.</returns>
     /// <exception cref="PostgresException">Others held the locks at every attempt.</exception>
-    public async Task LockAsync(IReadOnlyList<Relation> relations, CancellationToken cancellationToken)
+    public async Task<bool> LockAsync(IReadOnlyList<Relation> relations, CancellationToken cancellationToken)
     {
         _wanted.AddRange(relations);
         var missing = relations.ToArray();
@@ -41,16 +44,23 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
         {
             try
             {
-                await BeginAsync(cancellationToken).ConfigureAwait(false);
-                await connection.ExecuteAsync(missing.Where(relation => !IsBusy(relation)).Select(BuildLockStatement), cancellationToken)
-                    .ConfigureAwait(false);
-                return;
+                var statements = BuildLockStatements(missing);
+                var mustReadLog = false;
+                if (wal.IsAvailable)
+                {
+                    statements.Add(new BatchedStatement(WalReader.EndQuery, row => mustReadLog = !wal.HasReadUpTo(row.GetString(0))));
+                }
+
+                await connection.RunAsync(statements, cancellationToken).ConfigureAwait(false);
+                _hasBegun = true;
+                return mustReadLog;
             }
             catch (PostgresException e) when (attempt < MaxAttempts
                 && e.SqlState is PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.DeadlockDetected)
             {
                 await connection.ExecuteAsync(["ROLLBACK"], cancellationToken).ConfigureAwait(false);
                 _hasBegun = false;
+                _wasRefused = true;
                 _busy = await connection.QueryAsync(BusyQuery, row => row.GetFieldValue<uint>(0), cancellationToken).ConfigureAwait(false);
 
                 // Sooner or later it begins with the table that the application locks first, and then waits while holding nothing.
@@ -58,6 +68,15 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
                 new Random(attempt).Shuffle(missing);
             }
         }
+    }
+
+    /// <summary>Lets statements wait for <see cref="FlushAsync"/> or the commit, so that they need no round trip of their own.</summary>
+    public void Defer(IEnumerable<BatchedStatement> statements) => _pending.AddRange(statements);
+
+    public async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        await connection.RunAsync(_pending, cancellationToken).ConfigureAwait(false);
+        _pending.Clear();
     }
 
     /// <summary>Makes COPY append to a locked table until the commit, instead of filling gaps. Its readers wait meanwhile.</summary>
@@ -97,17 +116,51 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
         var rows = _wanted.Select(relation =>
             $"('{relation.Id}'::oid, pg_relation_filenode('{relation.Id}'), "
             + $"pg_relation_size('{relation.Id}', 'main'), pg_total_relation_size('{relation.Id}'))");
-        var storage = await connection.QueryAsync(
-            $"COMMIT; VALUES {string.Join(", ", rows)}",
-            row => (row.GetFieldValue<uint>(0), new RelationStorage(row.GetFieldValue<uint>(1), row.GetInt64(2), row.GetInt64(3))),
-            cancellationToken).ConfigureAwait(false);
-        return storage.ToDictionary();
+        var storage = new BatchedQuery<(uint, RelationStorage)>(
+            $"VALUES {string.Join(", ", rows)}",
+            row => (row.GetFieldValue<uint>(0), new RelationStorage(row.GetFieldValue<uint>(1), row.GetInt64(2), row.GetInt64(3))));
+        Defer([new BatchedStatement("COMMIT"), storage.Statement]);
+        await FlushAsync(cancellationToken).ConfigureAwait(false);
+        return storage.Rows.ToDictionary();
     }
 
-    /// <summary>RESTART is the only way to lock a sequence, and it also makes sessions discard the values in their CACHE.</summary>
-    private static string BuildLockStatement(Relation relation) => relation.Kind == RelationKind.Sequence
-        ? $"ALTER SEQUENCE {relation.Name} RESTART"
-        : $"LOCK TABLE ONLY {relation.Name} IN EXCLUSIVE MODE";
+    private static bool IsSequence(Relation relation) => relation.Kind == RelationKind.Sequence;
+
+    /// <summary>LOCK refuses a sequence. RESTART locks it, and also makes sessions discard the values in their CACHE.</summary>
+    private static BatchedStatement BuildLockStatement(Relation relation) =>
+        new(IsSequence(relation) ? $"ALTER SEQUENCE {relation.Name} RESTART" : $"LOCK TABLE ONLY {relation.Name} IN EXCLUSIVE MODE");
+
+    private List<BatchedStatement> BuildLockStatements(Relation[] relations)
+    {
+        var statements = new List<BatchedStatement>();
+        if (!_hasBegun)
+        {
+            statements.Add(new BatchedStatement("BEGIN ISOLATION LEVEL READ COMMITTED"));
+            statements.Add(new BatchedStatement("SET LOCAL lock_timeout = '50ms'"));
+            statements.Add(new BatchedStatement("SELECT pg_current_xact_id()::xid::text::bigint", row => wal.Ignore(row.GetInt64(0))));
+        }
+
+        var sequences = Array.FindAll(relations, IsSequence);
+        var rest = relations.Where(relation => !IsBusy(relation)).ToList();
+        if (!_wasRefused)
+        {
+            // An INSERT also locks its table first.
+            statements.AddRange(rest.Where(relation => !IsSequence(relation)).Select(BuildLockStatement));
+            rest.RemoveAll(relation => !IsSequence(relation));
+
+            // SET LOGGED only locks a sequence that is logged, whereas RESTART creates a file and writes to the catalogs and the log.
+            // Its lock waits for readers too, so a second attempt restarts.
+            statements.AddRange(rest.Where(CanStay).Select(sequence => new BatchedStatement($"ALTER SEQUENCE {sequence.Name} SET LOGGED")));
+            rest.RemoveAll(CanStay);
+        }
+
+        statements.AddRange(advancing?.Observe(sequences) ?? []);
+        statements.AddRange(rest.Select(BuildLockStatement));
+        return statements;
+    }
+
+    /// <summary>SET LOGGED came with the same version of the server as the extension that reads the log.</summary>
+    private bool CanStay(Relation sequence) => wal.IsAvailable && sequence.IsLogged && advancing?.NeedsNoRestart(sequence) == true;
 
     /// <summary>Rewrites a table in the order of the index <c>armadillo_row_order</c>, which the given PL/pgSQL creates.</summary>
     private async Task<string?> TryClusterAsync(Relation table, string createIndex, CancellationToken cancellationToken)
@@ -159,19 +212,6 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
             await connection.ExecuteAsync(["ROLLBACK TO new_file", "RELEASE new_file"], cancellationToken).ConfigureAwait(false);
             return e.MessageText;
         }
-    }
-
-    private async Task BeginAsync(CancellationToken cancellationToken)
-    {
-        if (_hasBegun)
-        {
-            return;
-        }
-
-        const string Begin =
-            "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '50ms'; SELECT pg_current_xact_id()::xid::text::bigint";
-        wal.Ignore((await connection.QueryAsync(Begin, row => row.GetInt64(0), cancellationToken).ConfigureAwait(false))[0]);
-        _hasBegun = true;
     }
 }
 

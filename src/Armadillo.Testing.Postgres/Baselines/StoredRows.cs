@@ -121,18 +121,22 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
     /// <summary>Puts the rows back, in the caller's transaction. TRUNCATE would make readers wait, or show them no rows.</summary>
     /// <param name="connection">The database.</param>
     /// <param name="transaction">Has locked the tables.</param>
-    /// <param name="first">Statements that run before that, without a round trip of their own.</param>
     /// <param name="plan">What is to be done.</param>
     /// <param name="note">Gets what the output of the test should say.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task RestoreAsync(
-        NpgsqlConnection connection, ResetTransaction transaction, IEnumerable<string> first, RowPlan plan, Action<string> note,
-        CancellationToken cancellationToken)
+        NpgsqlConnection connection, ResetTransaction transaction, RowPlan plan, Action<string> note, CancellationToken cancellationToken)
     {
         var emptied = plan.Reloaded.Where(table => !_tablesWithRows.ContainsKey(table.Id));
-        await connection.ExecuteAsync([.. first, .. emptied.Select(table => $"DELETE FROM ONLY {table.Name}")], cancellationToken)
-            .ConfigureAwait(false);
-        foreach (var table in plan.Reloaded.Where(table => _tablesWithRows.ContainsKey(table.Id)))
+        transaction.Defer(emptied.Select(table => new BatchedStatement($"DELETE FROM ONLY {table.Name}")));
+        var refilled = plan.Reloaded.FindAll(table => _tablesWithRows.ContainsKey(table.Id));
+        if (refilled.Count == 0 && plan.Undone.Count == 0)
+        {
+            return;
+        }
+
+        await transaction.FlushAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var table in refilled)
         {
             var start = Stopwatch.GetTimestamp();
             if (await _tablesWithRows[table.Id](connection, transaction, cancellationToken).ConfigureAwait(false) is { } reason)

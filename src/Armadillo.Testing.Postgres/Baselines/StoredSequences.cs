@@ -23,9 +23,8 @@ internal sealed class StoredSequences
     /// <summary>Returns the next value of a sequence, negated if it descends; null for a sequence that the baseline lacks.</summary>
     public Int128? FindProgress(Relation sequence) => _positions.GetValueOrDefault(sequence.Id)?.GetProgress(sequence);
 
-    /// <summary>Returns what sets sequences back in a transaction that has restarted them. A restart is enough for new ones.</summary>
-    public IEnumerable<string> BuildRestoreStatements(IEnumerable<Relation> sequences) =>
-        sequences.Where(sequence => _positions.ContainsKey(sequence.Id)).Select(BuildSetStatement);
+    /// <summary>Returns what sets a locked sequence back; null for a new one, for which a restart is enough.</summary>
+    public string? BuildRestoreStatement(Relation sequence) => _positions.ContainsKey(sequence.Id) ? BuildSetStatement(sequence) : null;
 
     /// <summary>Remembers how far block sequences have advanced, and advances those that a test or the slow path has set back.</summary>
     public async Task KeepAheadAsync(NpgsqlConnection connection, IEnumerable<Relation> sequences, CancellationToken cancellationToken)

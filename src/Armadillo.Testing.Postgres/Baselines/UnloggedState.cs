@@ -29,11 +29,19 @@ internal sealed class UnloggedState(SuperuserClient client)
     public static string? FindChangedKind(List<(string Kind, string Item)> before, List<(string Kind, string Item)> after) =>
         after.Except(before).Concat(before.Except(after)).Select(item => item.Kind).FirstOrDefault();
 
+    public static BatchedQuery<(string Kind, string Item)> CreateQuery() => new(Query, static row => (row.GetString(0), row.GetString(1)));
+
     /// <summary>Returns its items, each with the words for its kind.</summary>
     public async Task<List<(string Kind, string Item)>> ReadAsync(CancellationToken cancellationToken)
     {
-        var items = await client.QueryAsync(Query, row => (Kind: row.GetString(0), Item: row.GetString(1)), cancellationToken)
-            .ConfigureAwait(false);
+        var items = await client.QueryAsync(CreateQuery(), cancellationToken).ConfigureAwait(false);
+        return await AddSettingsAsync(items, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Makes the rows of <see cref="CreateQuery"/> into the result of <see cref="ReadAsync"/>.</summary>
+    public async Task<List<(string Kind, string Item)>> AddSettingsAsync(
+        List<(string Kind, string Item)> items, CancellationToken cancellationToken)
+    {
         var loadTime = items.Single(item => item.Kind == LoadTimeKind);
         items.Remove(loadTime);
         if (loadTime.Item != _loadTime)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
 
@@ -15,6 +16,9 @@ internal sealed class WalReader
 
     /// <summary>Stands for all files of a database.</summary>
     public const uint AnyFile = 0;
+
+    /// <summary>Returns the end of the log, including what is not flushed.</summary>
+    public const string EndQuery = "SELECT pg_current_wal_insert_lsn()::text";
 
     private const string IsRowRecord = "resource_manager IN ('Heap', 'Heap2') AND record_type ~ 'INSERT|UPDATE|DELETE'";
 
@@ -53,9 +57,19 @@ internal sealed class WalReader
         {
             await client.ExecuteAsync(["CREATE EXTENSION IF NOT EXISTS pg_walinspect"], cancellationToken).ConfigureAwait(false);
         }
-        catch (PostgresException)
+        catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.UniqueViolation or PostgresErrorCodes.DuplicateObject)
+        {
+            // Another session has created it meanwhile.
+        }
+        catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.FeatureNotSupported or PostgresErrorCodes.UndefinedFile)
         {
             // The contrib modules of the server are not installed.
+            return reader;
+        }
+        catch (PostgresException e)
+        {
+            client.Server.WarnOnce($"each reset compares all tables, because the extension pg_walinspect cannot be created in database "
+                + $"{client.Access.Names.MaintenanceDatabase}: {e.MessageText}");
             return reader;
         }
 
@@ -113,40 +127,34 @@ internal sealed class WalReader
     /// <exception cref="PostgresException">So much was written that the server has deleted the beginning.</exception>
     public async Task ReadAsync(CancellationToken cancellationToken)
     {
-        if (_position is null)
+        if (_position is not null)
         {
-            return;
+            var end = await FlushAsync(cancellationToken).ConfigureAwait(false);
+            TryApply(await _client.QueryAsync(CreateQuery(_position, end), cancellationToken).ConfigureAwait(false));
+        }
+    }
+
+    /// <summary>Returns a query that reads up to the current end if the log is flushed so far; null if the log cannot be read.</summary>
+    public BatchedQuery<Row>? CreateQuery() => _position is null ? null : CreateQuery(_position, end: "");
+
+    /// <summary>Takes the result of <see cref="CreateQuery()"/>.</summary>
+    /// <returns>False if the log was not flushed, so that <see cref="ReadAsync"/> is needed.</returns>
+    public bool TryApply(List<Row> rows)
+    {
+        if (rows.Count == 0)
+        {
+            return false;
         }
 
-        var end = await FlushAsync(cancellationToken).ConfigureAwait(false);
-        var earlier = string.Concat(_uncommitted.Select(change => string.Create(
-            CultureInfo.InvariantCulture,
-            $" UNION ALL SELECT {change.Database}, {change.File}, {change.Transaction}, "
-                + $"unnest('{{{string.Join(',', change.Blocks.DefaultIfEmpty())}}}'::bigint[])")));
-
-        // An update names the old and the new block. Most records of a large write name the same blocks as the one before.
-        var changes = await _client.QueryAsync(
-            $"""
-            SELECT database::oid, file::oid, xid, string_agg(DISTINCT block::text, ' '),
-                coalesce(pg_xact_status(xid::text::xid8) = 'in progress', false)
-            FROM (
-                SELECT ids[1]::bigint, ids[2]::bigint, xid::bigint, ids[3]::bigint
-                FROM (
-                    SELECT DISTINCT block_ref COLLATE "C", xid::text COLLATE "C" FROM pg_get_wal_records_info($1::pg_lsn, $2::pg_lsn)
-                    WHERE resource_manager = 'Sequence' OR ({IsRowRecord})
-                ) records (block_ref, xid), regexp_matches(block_ref, 'rel [0-9]+/([0-9]+)/([0-9]+) fork [a-z]+ blk ([0-9]+)', 'g') ids
-                {earlier}) changes (database, file, xid, block)
-            GROUP BY database, file, xid
-            """,
-            [_position, end],
-            row => (
-                Change: new Change(row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1), row.GetInt64(2), ReadBlocks(row.GetString(3))),
-                IsOpen: row.GetBoolean(4)),
-            cancellationToken).ConfigureAwait(false);
-        _position = end;
+        _position = rows[0].End;
         _uncommitted = [];
-        foreach (var (change, isOpen) in changes)
+        foreach (var (_, change, isOpen) in rows)
         {
+            if (change is null)
+            {
+                continue;
+            }
+
             if (_ownTransactions.Contains(change.Transaction))
             {
                 AddBlocks(change);
@@ -161,11 +169,58 @@ internal sealed class WalReader
                 AddBlocks(change);
             }
         }
+
+        return true;
+    }
+
+    /// <summary>Returns whether a read would find nothing, given the result of <see cref="EndQuery"/>.</summary>
+    public bool HasReadUpTo(string end) => end == _position && !HasUncommitted;
+
+    private static Row ReadRow(NpgsqlDataReader row)
+    {
+        if (row.IsDBNull(1))
+        {
+            return new Row(row.GetString(0), Change: null, IsOpen: false);
+        }
+
+        var change = new Change(row.GetFieldValue<uint>(1), row.GetFieldValue<uint>(2), row.GetInt64(3), ReadBlocks(row.GetString(4)));
+        return new Row(row.GetString(0), change, row.GetBoolean(5));
     }
 
     /// <summary>The query returns no array, because the first one in a process costs Npgsql a tenth of a second.</summary>
     private static uint[] ReadBlocks(string numbers) =>
         Array.ConvertAll(numbers.Split(' '), number => uint.Parse(number, CultureInfo.InvariantCulture));
+
+    /// <param name="start">Where the read begins.</param>
+    /// <param name="end">A position that is flushed; empty for the current end.</param>
+    private BatchedQuery<Row> CreateQuery(string start, string end)
+    {
+        var earlier = string.Concat(_uncommitted.Select(change => string.Create(
+            CultureInfo.InvariantCulture,
+            $" UNION ALL SELECT {change.Database}, {change.File}, {change.Transaction}, "
+                + $"unnest('{{{string.Join(',', change.Blocks.DefaultIfEmpty())}}}'::bigint[])")));
+
+        // An update names the old and the new block. Most records of a large write name the same blocks as the one before.
+        // The function refuses an empty range, but is not called with a null.
+        var sql = $"""
+            WITH flushed AS MATERIALIZED (
+                SELECT lsn FROM coalesce(nullif($2, '')::pg_lsn, pg_current_wal_insert_lsn()) lsn
+                WHERE $2 <> '' OR lsn <= pg_current_wal_flush_lsn())
+            SELECT lsn::text, written.* FROM flushed LEFT JOIN LATERAL (
+                SELECT database::oid, file::oid, xid, string_agg(DISTINCT block::text, ' '),
+                    coalesce(pg_xact_status(xid::text::xid8) = 'in progress', false)
+                FROM (
+                    SELECT ids[1]::bigint, ids[2]::bigint, xid::bigint, ids[3]::bigint
+                    FROM (
+                        SELECT DISTINCT block_ref COLLATE "C", xid::text COLLATE "C"
+                        FROM pg_get_wal_records_info($1::pg_lsn, nullif(lsn, $1::pg_lsn))
+                        WHERE resource_manager = 'Sequence' OR ({IsRowRecord})
+                    ) records (block_ref, xid), regexp_matches(block_ref, 'rel [0-9]+/([0-9]+)/([0-9]+) fork [a-z]+ blk ([0-9]+)', 'g') ids
+                    {earlier}) changes (database, file, xid, block)
+                GROUP BY database, file, xid) written ON true
+            """;
+        return new BatchedQuery<Row>(sql, ReadRow, start, end);
+    }
 
     private void AddBlocks(Change change)
     {
@@ -183,5 +238,11 @@ internal sealed class WalReader
         "SELECT pg_logical_emit_message(true, 'armadillo', '')::text", row => row.GetString(0), cancellationToken)
         .ConfigureAwait(false))[0];
 
-    private sealed record Change(uint Database, uint File, long Transaction, uint[] Blocks);
+    /// <summary>A row of <see cref="CreateQuery()"/>.</summary>
+    /// <param name="End">How far the log was read.</param>
+    /// <param name="Change">Null in the only row of a log without changes.</param>
+    /// <param name="IsOpen">Whether the transaction of the change is still open.</param>
+    public sealed record Row(string End, Change? Change, bool IsOpen);
+
+    public sealed record Change(uint Database, uint File, long Transaction, uint[] Blocks);
 }

@@ -16,6 +16,17 @@ internal static class NpgsqlConnectionExtensions
         }
     }
 
+    /// <summary>Runs statements in one round trip, and passes on their rows.</summary>
+    public static async Task RunAsync(
+        this NpgsqlConnection connection, IReadOnlyList<BatchedStatement> statements, CancellationToken cancellationToken)
+    {
+        if (statements.Count > 0)
+        {
+            using var batch = new NpgsqlBatch(connection);
+            await BatchedStatement.RunAsync(batch, statements, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Writes the rows of a table into a file, in the text format of COPY.</summary>
     public static async Task ExportTableAsync(this NpgsqlConnection connection, string table, string path, CancellationToken token)
     {

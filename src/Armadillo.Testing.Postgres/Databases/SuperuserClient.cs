@@ -43,11 +43,26 @@ internal sealed class SuperuserClient(Instance server, PostgresAccess access) : 
         return await command.ReadRowsAsync(read, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Runs statements in one round trip and one transaction.</summary>
+    public async Task RunAsync(IReadOnlyList<BatchedStatement> statements, CancellationToken cancellationToken)
+    {
+        using var batch = GetDataSource().CreateBatch();
+        await BatchedStatement.RunAsync(batch, statements, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<List<T>> QueryAsync<T>(BatchedQuery<T> query, CancellationToken cancellationToken)
+    {
+        await RunAsync([query.Statement], cancellationToken).ConfigureAwait(false);
+        return query.Rows;
+    }
+
     public void CloseIdleConnections() => _dataSource.ClearPool();
 
     public ValueTask DisposeAsync() => _dataSource.DisposeAsync();
 
-    private NpgsqlCommand CreateCommand(string statement)
+    private NpgsqlCommand CreateCommand(string statement) => GetDataSource().CreateCommand(statement);
+
+    private NpgsqlDataSource GetDataSource()
     {
         if (_connectedRun != server.GetLastRun())
         {
@@ -56,7 +71,7 @@ internal sealed class SuperuserClient(Instance server, PostgresAccess access) : 
             _dataSource.ClearPool();
         }
 
-        return _dataSource.CreateCommand(statement);
+        return _dataSource;
     }
 }
 

@@ -48,6 +48,21 @@ public sealed class MariaDbSpecTests
     }
 
     [Fact]
+    public async Task A_named_default_time_zone_applies_before_and_after_a_restart()
+    {
+        const string Query = "SELECT concat(@@time_zone, ' ', hour(from_unixtime(3600)))";
+        var spec = new MariaDbSpec { Settings = new Dictionary<string, string> { ["default_time_zone"] = "Asia/Tokyo" } };
+        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+        await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(spec);
+        var server = topology.Instances[0];
+
+        Assert.Equal("Asia/Tokyo 10", await MariaDbQuery.RunAsync(server.Access["connectionString"], Query));
+        await server.KillAsync();
+        await server.RestartAsync();
+        Assert.Equal("Asia/Tokyo 10", await MariaDbQuery.RunAsync(server.Access["connectionString"], Query));
+    }
+
+    [Fact]
     public async Task A_given_password_is_in_no_command_line_and_no_kept_file()
     {
         var root = Directory.CreateTempSubdirectory("armadillo-passwords-").FullName;

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Armadillo.Testing.Conformance;
+using Armadillo.Testing.Recordings.Results;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 using OraclesConnection = MySql.Data.MySqlClient.MySqlConnection;
@@ -42,17 +43,27 @@ public class DumpedMySql : FurnishedMySql
     protected override MariaDbSpec Configure(MariaDbSpec spec) => base.Configure(spec) with { LoadTimeZones = false };
 }
 
+public sealed class ZurichMySql : FurnishedMySql
+{
+    protected override MariaDbSpec Configure(MariaDbSpec spec) =>
+        base.Configure(spec) with { Arguments = ["--default-time-zone=Europe/Zurich"] };
+}
+
 /// <summary>Repeats what other classes show on MariaDB.</summary>
 [Needs("mysql")]
 [MatrixOnly(nameof(MySqlResetTests))]
 [Slow]
-public sealed class MySqlTests(FurnishedMySql fixture) : IClassFixture<FurnishedMySql>
+public sealed class MySqlTests(ZurichMySql fixture) : IClassFixture<ZurichMySql>
 {
     private FurnishedMySql MySql => fixture;
 
     [Fact]
     public async Task It_knows_named_time_zones() => Assert.Equal(
         "14", await MariaDbQuery.RunAsync(MySql.ConnectionString, "SELECT hour(CONVERT_TZ('2024-07-01 12:00', 'UTC', 'Europe/Berlin'))"));
+
+    [Fact]
+    public async Task A_named_default_time_zone_applies() =>
+        Assert.Equal("Europe/Zurich", await MariaDbQuery.RunAsync(MySql.ConnectionString, "SELECT @@time_zone"));
 
     [Fact]
     public async Task It_serves_as_an_existing_server()
@@ -112,6 +123,7 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
                 Check(AssertThatATestDatabaseIsACopyForBothDriversAsync),
                 Check(AssertThatAPointHitsBothDriversAsTextAndPreparedAsync),
                 Check(AssertThatTheClientProgramsOfMariaDbAreRefusedAsync),
+                Check(AssertThatClientsWithTlsAreReadAsync),
                 Change("insert", "INSERT INTO customers (name) VALUES (uuid()); INSERT INTO unused VALUES ()") with { IsFast = true },
                 Change("delete", "DELETE FROM customers; DELETE FROM types; DELETE FROM in_memory") with { IsFast = true },
                 Change("truncate", "TRUNCATE orders") with { IsFast = true },
@@ -155,10 +167,12 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         Assert.Equal(await MariaDbQuery.RunAsync(server.ConnectionString, Row), await MariaDbQuery.RunAsync(copy.ConnectionString, Row));
     }
 
-    private static async Task AssertThatAPointHitsBothDriversAsTextAndPreparedAsync(MariaDbServer server)
+    private static Task AssertThatAPointHitsBothDriversAsTextAndPreparedAsync(MariaDbServer server) =>
+        AssertThatAPointHitsBothDriversAsync(server, server.ConnectionString);
+
+    private static async Task AssertThatAPointHitsBothDriversAsync(MariaDbServer server, string address)
     {
-        var point = await server.Instance.FailurePoints.SetAsync(Requests.Writing("unused"), MariaDbErrors.Deadlock);
-        var address = server.ConnectionString;
+        await using var point = await server.Instance.FailurePoints.SetAsync(Requests.Writing("unused"), MariaDbErrors.Deadlock);
         foreach (var connection in (DbConnection[])[new MySqlConnection(address), new OraclesConnection(address)])
         {
             await using var closesConnection = connection;
@@ -172,6 +186,37 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         }
 
         Assert.Equal((4, "0"), (await point.CountHitsAsync(), await MariaDbQuery.RunAsync(address, "SELECT count(*) FROM unused")));
+    }
+
+    private static async Task AssertThatClientsWithTlsAreReadAsync(MariaDbServer server)
+    {
+        // After the restart, no password is in the server's cache, so each first login needs TLS.
+        await MariaDbQuery.RunAsync(server.ConnectionString, """
+            CREATE USER own IDENTIFIED BY 'secret'; CREATE USER certified IDENTIFIED BY 'secret' REQUIRE X509;
+            GRANT ALL ON app.* TO own, certified
+            """);
+        await server.Instance.KillAsync();
+        await server.Instance.RestartAsync();
+        var given = new MySqlConnectionStringBuilder(server.ConnectionString);
+        var own = $"Server={given.Server};Port={given.Port};Database=app;Password=secret;Pooling=false;User ID=own";
+        var files = server.Instance.Directories.Data;
+        var certified = $"{own};User ID=certified;SSL Mode=VerifyCA;SslCa={files}/ca.pem;"
+            + $"SslCert={files}/client-cert.pem;SslKey={files}/client-key.pem";
+
+        foreach (var address in (string[])[own, $"{own};SSL Mode=Required;TlsVersion=TLS 1.2", certified])
+        {
+            var sent = await server.RecordRequestsAsync(() => MariaDbQuery.RunAsync(address, "SELECT name FROM customers"));
+            sent.AssertExactly(1, Requests.Reading("customers"));
+            var large = new string('x', 6_000_000);
+            Assert.Equal(large, await MariaDbQuery.RunAsync(address, $"SELECT '{large}'"));
+        }
+
+        await using (await server.Instance.FailurePoints.SetAsync(Requests.Login, MariaDbErrors.WrongPassword))
+        {
+            Assert.Equal(1045, (await Assert.ThrowsAsync<MySqlException>(() => MariaDbQuery.RunAsync(own, "DO 0"))).Number);
+        }
+
+        await AssertThatAPointHitsBothDriversAsync(server, own);
     }
 
     private static async Task AssertThatTheClientProgramsOfMariaDbAreRefusedAsync(MariaDbServer server)

@@ -17,12 +17,14 @@ internal static partial class ServerCommandLine
     private const string MariaDbScript =
         "if [ ! -d \"$0/mysql\" ]; then PATH=\"${4%/*}:$PATH\"; \"$2\" --no-defaults --datadir=\"$0\" "
         + "--auth-root-authentication-method=normal --skip-test-db --skip-name-resolve --innodb-log-file-size=16M --loose-debug-no-sync "
-        + "--force --rpm --user=$(id -u) $3 >&2 || exit; set -- \"$@\" --init-file=\"$1\"; fi; shift 3; exec \"$@\" --user=$(id -u)";
+        + "--force --rpm --user=$(id -u) $3 >&2 || exit; set -- \"$@\" --init-file=\"$1\" $first; fi; "
+        + "shift 3; exec \"$@\" --user=$(id -u)";
 
     /// <summary>Gets the data directory, the file with the users, the lock that a kill leaves, and the server's command line.</summary>
     private const string MySqlScript =
         "users=$1; rm -f \"$2\"; shift 2; if [ ! -d \"$0/mysql\" ]; then \"$@\" --initialize-insecure --default-time-zone=SYSTEM "
-        + "--innodb-flush-method=nosync --user=$(id -u) || exit; set -- \"$@\" --init-file=\"$users\"; fi; exec \"$@\" --user=$(id -u)";
+        + "--innodb-flush-method=nosync --user=$(id -u) || exit; set -- \"$@\" --init-file=\"$users\" $first; fi; "
+        + "exec \"$@\" --user=$(id -u)";
 
     private static readonly string[] _commonOptions =
     [
@@ -62,12 +64,14 @@ internal static partial class ServerCommandLine
     public static IReadOnlyList<string> Create(
         Product product, string executable, ServerOptions options, InstanceDirectories directories, string usersPath)
     {
+        // Both scripts add this option to the first start only.
+        var first = options.NamedTimeZone is null ? "first=; " : "first=--default-time-zone=SYSTEM; ";
         if (product.IsMySql)
         {
             // The directory for files that the official image has compiled in belongs to the image's own user.
             return
             [
-                "-c", MySqlScript, directories.Data, usersPath, $"{directories.Temporary}/s.lock",
+                "-c", first + MySqlScript, directories.Data, usersPath, $"{directories.Temporary}/s.lock",
                 executable, .. _commonOptions, .. _mySqlOptions, $"--secure-file-priv={directories.Temporary}",
             ];
         }
@@ -76,13 +80,15 @@ internal static partial class ServerCommandLine
         var installer = options.Image is null ? ProgramSearch.FindBeside(options.Executable, Installer) ?? Installer : Installer;
         return
         [
-            "-c", MariaDbScript, directories.Data, usersPath, installer, string.Join(' ', options.Arguments.Where(IsFixedAtInstallation)),
+            "-c", first + MariaDbScript, directories.Data, usersPath, installer,
+            string.Join(' ', options.Arguments.Where(IsFixedAtInstallation)),
             executable, .. _commonOptions, .. _mariaDbOptions,
         ];
     }
 
     /// <summary>Returns the product that a command line starts.</summary>
-    public static Product GetProduct(IReadOnlyList<string> arguments) => arguments.Contains(MySqlScript) ? Product.MySql : Product.MariaDb;
+    public static Product GetProduct(IReadOnlyList<string> arguments) =>
+        arguments.Any(argument => argument.EndsWith(MySqlScript, StringComparison.Ordinal)) ? Product.MySql : Product.MariaDb;
 
     private static bool IsFixedAtInstallation(string option) => InstallationOption().IsMatch(option);
 

@@ -22,6 +22,9 @@ internal sealed class ServerLaunch(ServerOptions options)
 
     private bool IsRoot => options.User == ServerOptions.Root;
 
+    private bool HasDefaultTls => !options.Arguments.Select(argument => argument.Split('=')[0])
+        .Any(option => _tlsWords.Any(word => option.Contains(word, StringComparison.OrdinalIgnoreCase)));
+
     private string[] ImageExecutables => options.Executable is null ? ["mariadbd", "mysqld"] : [options.Executable];
 
     public InstanceSpec CreateSpec()
@@ -39,7 +42,7 @@ internal sealed class ServerLaunch(ServerOptions options)
         return server with
         {
             Scheme = "mysql",
-            CreateProtocol = static () => new MariaDbProtocol(),
+            CreateProtocol = () => new MariaDbProtocol { HasDefaultTls = HasDefaultTls },
             IsRoutineLogLine = static line => line.Contains(" [Note] ", StringComparison.Ordinal),
             Questions = answers => answers.Count == 0 ? questions : [],
             Arguments = plan =>
@@ -91,11 +94,9 @@ internal sealed class ServerLaunch(ServerOptions options)
 
     /// <summary>
     /// Since 11.4, MariaDB offers TLS without any option, and clients accept the offer. MySQL keeps it, because its default authentication
-    /// fails without TLS unless the client has an option for that.
+    /// fails without TLS unless the client has an option for that. The link decrypts it there.
     /// </summary>
-    private bool TurnsTlsOff(PlanContext plan) => plan.ObservesConnections && !GetProduct(plan).IsMySql
-        && !options.Arguments.Select(argument => argument.Split('=')[0])
-            .Any(option => _tlsWords.Any(word => option.Contains(word, StringComparison.OrdinalIgnoreCase)));
+    private bool TurnsTlsOff(PlanContext plan) => plan.ObservesConnections && !GetProduct(plan).IsMySql && HasDefaultTls;
 
     private string GetAdministrator(Instance server)
     {

@@ -14,6 +14,9 @@ internal sealed class ServerOptions
 
     public required IReadOnlyList<string> Arguments { get; init; }
 
+    /// <summary>The default time zone if it is a name, which the server knows only after the zones are loaded; otherwise null.</summary>
+    public string? NamedTimeZone => TimeZoneOption.FindName(Arguments);
+
     public required string Database { get; init; }
 
     public required string User { get; init; }

@@ -185,7 +185,7 @@ public sealed record MariaDbSpec : ITopologySpec
 
     /// <summary>
     /// Whether an installed server gets this machine's named time zones, such as <c>Europe/Berlin</c>. A server from an image always gets
-    /// those of the image. Default: false; true at level 2.
+    /// those of the image, and a named <c>default-time-zone</c> loads them too. Default: false; true at level 2.
     /// </summary>
     public bool LoadTimeZones { get; init => field = _assigned.Add(value); }
 
@@ -212,7 +212,7 @@ public sealed record MariaDbSpec : ITopologySpec
         }
 
         var existing = CreateLeaseRequest();
-        SeedStep[] timeZones = existing is null && (Image is not null || LoadTimeZones)
+        SeedStep[] timeZones = existing is null && (Image is not null || LoadTimeZones || FindNamedTimeZone() is not null)
             ? [CreateStep("time zones", LoadTimeZonesAsync)]
             : [];
         SeedStep[] database = existing is not null ? [] : [CreateStep(Database ?? DefaultName, CreateLaunch().CreateDatabaseAsync)];
@@ -324,8 +324,21 @@ public sealed record MariaDbSpec : ITopologySpec
         }
     }
 
-    private Task LoadTimeZonesAsync(ServerContext server, CancellationToken cancellationToken) =>
-        Image is null ? TimeZones.LoadAsync(server, cancellationToken) : new ClientPrograms(server).LoadTimeZonesAsync(cancellationToken);
+    private async Task LoadTimeZonesAsync(ServerContext server, CancellationToken cancellationToken)
+    {
+        await (Image is null
+            ? TimeZones.LoadAsync(server, cancellationToken)
+            : new ClientPrograms(server).LoadTimeZonesAsync(cancellationToken)).ConfigureAwait(false);
+        if (FindNamedTimeZone() is { } name)
+        {
+            await TimeZoneOption.ApplyAsync(server, name, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private string? FindNamedTimeZone() => TimeZoneOption.FindName(GetServerArguments());
+
+    private List<string> GetServerArguments() =>
+        [.. Settings.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(ToOption), .. Arguments];
 
     private async Task CheckMigrationsAsync(ServerContext server, CancellationToken cancellationToken)
     {
@@ -345,7 +358,7 @@ public sealed record MariaDbSpec : ITopologySpec
         Name = Name,
         Image = Image,
         Executable = Executable,
-        Arguments = [.. Settings.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(ToOption), .. Arguments],
+        Arguments = GetServerArguments(),
         Database = Database ?? DefaultName,
         User = User ?? (Superuser == false ? DefaultName : ServerOptions.Root),
         Password = Password,

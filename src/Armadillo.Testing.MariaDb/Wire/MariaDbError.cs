@@ -66,7 +66,8 @@ internal sealed partial class MariaDbError(string name, int number, string sqlSt
         if (site.Statement.Roles == StatementRoles.Login)
         {
             // The server gets the login too, because it blocks a host that breaks off too many handshakes.
-            return ErrorInjection.CreateImmediate(site.Bytes, PacketScanner.Compose(sequenceNumber: 2, error), endsConnection: true);
+            var sequenceNumber = (byte)(site.Bytes.Span[PacketScanner.HeaderLength - 1] + 1);
+            return ErrorInjection.CreateImmediate(site.Bytes, PacketScanner.Compose(sequenceNumber, error), endsConnection: true);
         }
 
         if (IsReadOnly && ReadOnlyTrial.TryCreate(site, error) is { } trial)

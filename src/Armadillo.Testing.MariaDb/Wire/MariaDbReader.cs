@@ -9,13 +9,16 @@ using Armadillo.Testing.Protocols.Injection;
 namespace Armadillo.Testing.MariaDb.Wire;
 
 /// <summary>Reads one connection to MariaDB or MySQL. See https://mariadb.com/kb/en/clientserver-protocol/.</summary>
-internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReader
+internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReader, ITlsReader
 {
     private const uint CompressionCapabilities = 0x20 | 0x4000000;
     private const uint TlsCapability = 0x800;
     private const uint MultipleStatementsCapability = 0x10000;
     private const uint NoEofCapability = 0x1000000;
     private const uint QueryAttributesCapability = 0x8000000;
+
+    /// <summary>A request for TLS is a login that ends before the user.</summary>
+    private const byte TlsRequestLength = 32;
 
     private const int InTransactionStatus = 0x1;
     private const int AutocommitStatus = 0x2;
@@ -58,6 +61,13 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
         Definitions,
     }
 
+    /// <inheritdoc cref="MariaDbProtocol.HasDefaultTls"/>
+    public bool HasDefaultTls { get; init; }
+
+    /// <summary>MySQL creates them with its data directory.</summary>
+    public IReadOnlyList<(string Certificate, string Key)> CertificateFiles =>
+        [("server-cert.pem", "server-key.pem"), ("client-cert.pem", "client-key.pem")];
+
     public string? Database { get; private set; }
 
     public bool IsMariaDb { get; private set; }
@@ -74,6 +84,16 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     public bool AllowsBatches => (_capabilities & MultipleStatementsCapability) != 0;
 
     public bool SendsEof => (_capabilities & NoEofCapability) == 0;
+
+    /// <summary>The clients of MariaDB verify its generated certificate, whose key is in no file, as a part of the login.</summary>
+    public int? MeasureTlsRequest(ReadOnlySpan<byte> firstBytes) => firstBytes switch
+    {
+        _ when !HasDefaultTls || IsMariaDb => 0,
+        [TlsRequestLength, 0, 0, 1, _, var flags, ..] when ((flags << 8) & TlsCapability) != 0 =>
+            PacketScanner.HeaderLength + TlsRequestLength,
+        [TlsRequestLength, ..] and { Length: < PacketScanner.HeaderLength + 2 } => null,
+        _ => 0,
+    };
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
@@ -206,7 +226,9 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     private static uint ReadCapabilities(ReadOnlySpan<byte> login)
     {
         var capabilities = BinaryPrimitives.ReadUInt32LittleEndian(login);
-        if ((capabilities & TlsCapability) != 0)
+
+        // A whole login with this capability was decrypted by the link.
+        if ((capabilities & TlsCapability) != 0 && login.Length <= TlsRequestLength)
         {
             throw new InvalidDataException("it uses TLS");
         }

@@ -84,6 +84,7 @@ internal sealed class ClientLinks(TopologyParts parts) : IAsyncDisposable
             IsForTests = true,
             IsObserved = true,
             Protocol = instance.Plan.Spec.CreateProtocol?.Invoke(),
+            Certificates = new LinkCertificates(instance.Directories.Data),
         };
         return new LinkEndpoint(instance.Name, [target], () => instance.LastProcess, () => instance.IsLaunching);
     }

@@ -166,6 +166,7 @@ internal sealed class TopologyParts : IDisposable
                 IsForTests = isForTests,
                 IsObserved = isForTests ? observesTests : Plan.Spec.ObservesConnections,
                 Protocol = port.Key == allocation.Ports[0].Key ? protocol : null,
+                Certificates = new LinkCertificates(instance.Directories.Data),
             };
     }
 

@@ -21,8 +21,8 @@ namespace Armadillo.Testing;
 /// <c>Arguments</c> configure it.</description>
 /// </item>
 /// <item>
-/// <term>MySQL, started by the kit</term> <description>The kit's <c>connectionString</c> turns TLS off. Other clients need
-/// <c>SSL Mode=Disabled;AllowPublicKeyRetrieval=true</c>.</description>
+/// <term>MySQL, started by the kit</term> <description>The link decrypts TLS, unless the server's <c>Settings</c> or
+/// <c>Arguments</c> configure it.</description>
 /// </item>
 /// <item>
 /// <term>a local Testcontainers module or callback server with <c>PostgresProtocol</c> or <c>MariaDbProtocol</c></term> <description>Its

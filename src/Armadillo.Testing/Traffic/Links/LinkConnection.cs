@@ -22,6 +22,10 @@ internal sealed class LinkConnection : ITapOwner
     private readonly LinkPipe _requests;
     private readonly LinkPipe _responses;
     private readonly LinkSocket _client;
+
+    /// <summary>Null unless the tap's reader lets the link decrypt.</summary>
+    private readonly TlsBridge? _tls;
+
     private LinkSocket? _server;
 
     /// <summary>The fault that has led it to another instance than that of its port; null for none.</summary>
@@ -43,6 +47,10 @@ internal sealed class LinkConnection : ITapOwner
         _responses = new LinkPipe(LinkDirections.Responses, _faults, loop);
         _client = loop.Add(client, () => Advance(_requests), () => Advance());
         Tap = target.IsObserved ? new ConnectionTap(target, target.Protocol?.CreateReader() ?? new HttpReader(), this) : null;
+        if (Tap is { Reader: ITlsReader reader } && target.Certificates is { } certificates)
+        {
+            _tls = new TlsBridge(reader, certificates, Tap, (direction, data) => Forward(direction, LinkChunkKind.Data, data));
+        }
     }
 
     private enum Phase
@@ -185,13 +193,29 @@ internal sealed class LinkConnection : ITapOwner
             _phase = Phase.Closed;
             _timer?.Dispose();
             Tap?.OnClosed();
+            if (_tls is not null)
+            {
+                _tls.OnClosed();
+                _loop.Post(_tls.Release);
+            }
+
             _loop.Close(_server, reset);
             _loop.Close(_client, reset);
             _onClosed(this);
         }
     }
 
-    void ITapOwner.Forward(LinkDirections direction, LinkChunkKind kind, ReadOnlySpan<byte> data) => Forward(direction, kind, data);
+    void ITapOwner.Forward(LinkDirections direction, LinkChunkKind kind, ReadOnlySpan<byte> data)
+    {
+        if (_tls is not null && kind == LinkChunkKind.Data)
+        {
+            _tls.Forward(direction, data);
+        }
+        else
+        {
+            Forward(direction, kind, data);
+        }
+    }
 
     void ITapOwner.Advance() => Advance();
 
@@ -360,6 +384,10 @@ internal sealed class LinkConnection : ITapOwner
         if (Tap is null)
         {
             Forward(pipe.Direction, kind, data);
+        }
+        else if (_tls is not null)
+        {
+            _tls.Add(pipe.Direction, kind, data);
         }
         else
         {

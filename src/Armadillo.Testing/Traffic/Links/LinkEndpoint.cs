@@ -32,6 +32,9 @@ internal sealed record LinkTarget(string Server, int Port, IPEndPoint Address)
 
     /// <summary>What a kit says that the port speaks. Default: HTTP is tried.</summary>
     public IWireProtocol? Protocol { get; init; }
+
+    /// <summary>For the connections that an <see cref="ITlsReader"/> reads. Default: none is decrypted.</summary>
+    public LinkCertificates? Certificates { get; init; }
 }
 
 /// <summary>Who has opened a connection.</summary>

@@ -109,6 +109,48 @@ public sealed class ForeignConnectionTests
         Assert.StartsWith("[Scripted] The application has never connected to Reports", Assert.Single(_console), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_connection_string_without_a_port_gets_a_warning_unless_it_is_for_another_product()
+    {
+        Dictionary<string, string?> values = new()
+        {
+            ["Store:Plain"] = "Server=db.invalid;Database=dev;User Id=dev",
+            ["Store:Short"] = "server=db.invalid;db=dev;uid=dev",
+            ["Other:Trusted"] = "Server=db.invalid;Database=dev;Trusted_Connection=True",
+            ["Other:Certificate"] = "Server=db.invalid;Database=dev;User Id=dev;Trust Server Certificate=true",
+            ["Other:Administrator"] = "Server=db.invalid;Database=dev;User Id=sa",
+            ["Other:Comma"] = "Server=db.invalid,1444;Database=dev",
+            ["Other:Instance"] = @"Server=db.invalid\SQLEXPRESS;Database=dev",
+            ["Other:MySql"] = "Server=db.invalid;Port=3306;Database=dev",
+        };
+        await using var tests = Run(() => new Scripted(new PostgresSpec { Name = "Shop" }).With(builder =>
+        {
+            builder.Configuration.AddInMemoryCollection(values);
+            return ScriptedProgram.Serve(configuration => Task.FromResult(values.Keys.Select(key => configuration[key]).ToList()))(builder);
+        }));
+
+        await tests.RunAsync(async () => (await RequestAsync(tests.Fixture)).EnsureSuccessStatusCode());
+
+        Assert.Equal(["Store:Plain", "Store:Short"], _console.Select(line => line.Split('"')[1]));
+        Assert.All(_console, line => Assert.Contains("may lead to PostgreSQL at db.invalid:5432", line, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [Needs("pgbouncer")]
+    [InlineData("Shop", true)]
+    [InlineData("Shop-pgbouncer", false)]
+    public async Task A_pooler_that_nothing_has_used_gets_a_warning_at_the_end(string server, bool warns)
+    {
+        var tests = Run(() => new Scripted(new PostgresSpec { Name = "Shop", PgBouncer = true }).With(ScriptedProgram.Serve(QueryAsync)));
+        tests.Fixture.Settings["ConnectionStrings:Shop"] = $"{{{server}:connectionString}}";
+        await using (tests)
+        {
+            await tests.RunAsync(async () => (await RequestAsync(tests.Fixture)).EnsureSuccessStatusCode());
+        }
+
+        Assert.Equal(warns ? ["{Shop-pgbouncer:connectionString}"] : [], _console.Select(line => line.Split('"')[3]));
+    }
+
     private static Task<HttpResponseMessage> RequestAsync(Scripted shop) => shop.CreateClient().GetAsync("/");
 
     internal static void Query(string connectionString)

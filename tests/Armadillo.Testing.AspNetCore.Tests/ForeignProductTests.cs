@@ -58,6 +58,16 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
     }
 
     [Fact]
+    public async Task A_second_connection_string_gets_the_line_for_the_server_of_its_product_first()
+    {
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => StartAsync("ConnectionStrings:Replica", "Server=db.invalid;Port=3306;Database=shop", _ => Task.CompletedTask));
+
+        Assert.Matches("""Settings\["ConnectionStrings:Replica"] = "\{My:connectionString}";.*(KeepConnectionString|AllowF)""", failure.Message);
+        Assert.DoesNotContain("UseConfiguration", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_plain_address_counts_under_the_name_of_its_product() => Assert.Contains(
         "Redis at c.invalid:7001",
         (await Record.ExceptionAsync(() => StartAsync("Redis:Configuration", "c.invalid:7001", _ => Task.CompletedTask))).Message,
@@ -78,16 +88,18 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
     [InlineData("Mongo", true)]
     [InlineData("Cache", false)]
     [InlineData("Bus", false)]
-    public async Task A_connection_to_a_replaced_address_is_found_and_one_to_the_fixture_is_not(string server, bool isRefused)
+    [InlineData("My", true, "MySql.Data")]
+    public async Task A_connection_to_a_replaced_address_is_found_and_one_to_the_fixture_is_not(
+        string server, bool isRefused, string? otherDriver = null)
     {
         using var development = new DevelopmentServer(shop.Topology[server]);
         var key = $"ConnectionStrings:{server}";
         var hasWorked = false;
 
-        await StartAsync(key, development.ConnectionString, own => UseAsync(server, own));
+        await StartAsync(key, development.ConnectionString, own => UseAsync(otherDriver ?? server, own));
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync(key, development.ConnectionString, async _ =>
         {
-            await UseAsync(server, development.ConnectionString);
+            await UseAsync(otherDriver ?? server, development.ConnectionString);
             hasWorked = true;
         }));
 
@@ -105,6 +117,13 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
         else if (server == "Cache")
         {
             await (await ConnectionMultiplexer.ConnectAsync(connectionString)).DisposeAsync();
+        }
+        else if (server == "MySql.Data")
+        {
+            await using var connection = new MySql.Data.MySqlClient.MySqlConnection(connectionString);
+            await connection.OpenAsync();
+            await using var command = new MySql.Data.MySqlClient.MySqlCommand("SELECT 1", connection);
+            await command.ExecuteScalarAsync();
         }
         else if (server == "Bus")
         {

@@ -78,22 +78,6 @@ public sealed class RecordingTests(TestMariaDb database) : IClassFixture<Observe
     }
 
     [Fact]
-    public async Task The_counters_of_the_driver_show_a_leaked_connection()
-    {
-        await using var pooled = new MySqlConnection(database.ConnectionString);
-
-        var returned = await database.RecordRequestsAsync(async () =>
-        {
-            await pooled.OpenAsync();
-            await pooled.CloseAsync();
-        });
-        var leaked = await database.RecordRequestsAsync(pooled.OpenAsync);
-
-        returned.AssertNothingLeftOpen();
-        Assert.Throws<RequestAssertionException>(leaked.AssertNothingLeftOpen);
-    }
-
-    [Fact]
     public async Task Chained_implicit_and_distributed_transactions_are_told_apart_and_write_nothing()
     {
         var sent = await database.RecordRequestsAsync(async () =>

@@ -98,17 +98,17 @@ internal sealed class ApplicationConfiguration
     private static IEnumerable<string> ListKeys(IConfigurationSection section) =>
         section.GetChildren().SelectMany(child => ListKeys(child).Prepend(child.Path));
 
-    private static bool IsConfigured(IConfigurationRoot configuration, string key)
+    private static string? FindConfigured(IConfigurationRoot configuration, string key)
     {
         foreach (var provider in configuration.Providers.Where(provider => provider is not TopSource).Reverse())
         {
             if (provider.TryGet(key, out var value))
             {
-                return !string.IsNullOrWhiteSpace(value);
+                return value;
             }
         }
 
-        return false;
+        return null;
     }
 
     /// <summary>UseConfiguration copies a whole file into the settings, and that may be the application's own.</summary>
@@ -195,7 +195,7 @@ internal sealed class ApplicationConfiguration
 
         if (!TryGetReplacement(key, out var replacement))
         {
-            return IsConfigured(configuration, key);
+            return !string.IsNullOrWhiteSpace(FindConfigured(configuration, key));
         }
 
         // A change with += reaches every source, including those of files.
@@ -237,7 +237,8 @@ internal sealed class ApplicationConfiguration
         var keys = ListKeys(configuration.GetSection(FixtureSettings.Section)).Where(key => IsUnreplaced(configuration, key)).ToList();
         if (keys.Count > 0)
         {
-            _refusal = _settings.DescribeUnreplaced(keys);
+            var values = keys.Select(key => new ConfiguredValue(key, FindConfigured(configuration, key) ?? "", ValueOrigin.Application));
+            _refusal = _settings.DescribeUnreplaced(keys, [.. values.Select(_watch.WriteSettings)], isCopiedFromFile: keys.Exists(HasSetting));
         }
 
         ThrowIfRefused();

@@ -56,13 +56,31 @@ internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers
             + $"Put the whole value in the constructor of {fixtureName}: Settings[\"{key}\"] = \"{template}\";";
     }
 
-    public string DescribeUnreplaced(IReadOnlyList<string> keys)
+    /// <param name="keys">The keys.</param>
+    /// <param name="lines">For each key, the code that connects it to a server of the fixture; null if none has its product.</param>
+    /// <param name="isCopiedFromFile">Whether test code has set one of the keys to the value in the application's own file.</param>
+    public string DescribeUnreplaced(IReadOnlyList<string> keys, IReadOnlyList<string?> lines, bool isCopiedFromFile)
     {
-        var offered = _serverNames.Length == 0 ? "none" : string.Join(", ", _serverNames);
+        List<string> sentences = [$"The application's configuration has {string.Join(" and ", keys)}, which {fixtureName} does not replace."];
+        if (isCopiedFromFile)
+        {
+            sentences.Add("Do not pass the application's own settings file to UseConfiguration.");
+        }
+
+        if (lines.Any(line => line is not null))
+        {
+            sentences.Add($"Add this to the constructor of {fixtureName}: {string.Join(' ', lines.OfType<string>())}");
+        }
+
+        if (keys.Where((_, index) => lines[index] is null).FirstOrDefault() is { } other)
+        {
+            var offered = _serverNames.Length == 0 ? "none" : string.Join(", ", _serverNames);
+            sentences.Add($"Its servers with a connection string are: {offered}. Give a server the Name {other[Prefix.Length..]}, "
+                + $"or set Settings[\"{other}\"] = \"{{{_serverNames.FirstOrDefault("NAME")}:connectionString}}\" with the name of its server.");
+        }
+
         var calls = keys.Select(key => $"KeepConnectionString(\"{key[Prefix.Length..]}\");");
-        return $"The application's configuration has {string.Join(" and ", keys)}, which {fixtureName} does not replace. "
-            + $"Its servers with a connection string are: {offered}. Give a server that Name, or set Settings[\"{keys[0]}\"]. "
-            + "Do not pass the application's own settings file to UseConfiguration. "
-            + $"To use the configured value on purpose, add this to the constructor of {fixtureName}: {string.Join(' ', calls)}";
+        sentences.Add($"To use the configured value on purpose, add this instead: {string.Join(' ', calls)}");
+        return string.Join(' ', sentences);
     }
 }

@@ -24,6 +24,18 @@ internal static class MariaDbProduct
         return choice.Explain(chosen.ToTopologySpec());
     }
 
+    /// <summary>Reads the output of <c>--version</c>, as in "mysqld  Ver 9.6.0 for Linux"; null if the server was not asked.</summary>
+    public static string? DescribeVersion(PlanContext plan)
+    {
+        if (plan.Answers is not [var answer, ..] || answer.Output.Split("  Ver ") is not [_, var version, ..])
+        {
+            return null;
+        }
+
+        var product = version.Contains("-MariaDB", StringComparison.Ordinal) ? "MariaDB" : "MySQL";
+        return $"{product} {version.Split(' ', '-')[0]}";
+    }
+
     /// <inheritdoc cref="ITopologySpec.FindProgram"/>
     public static string? FindProgram(MariaDbSpec spec, string name)
     {

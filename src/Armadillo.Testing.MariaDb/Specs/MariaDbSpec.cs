@@ -231,7 +231,12 @@ public sealed record MariaDbSpec : ITopologySpec
             ServerDescription = existing is null
                 ? Image ?? Executable ?? "MariaDB"
                 : $"existing server at {Login.Parse(existing.Administrator).Address}",
-            Instances = [existing is null ? CreateLaunch().CreateSpec() : ExistingServerLease.CreateSpec(Name, existing)],
+            Instances =
+            [
+                existing is null
+                    ? CreateLaunch().CreateSpec() with { DescribeProduct = MariaDbProduct.DescribeVersion }
+                    : ExistingServerLease.CreateSpec(Name, existing),
+            ],
             Seeds =
             [
                 .. timeZones,

@@ -19,6 +19,8 @@ public sealed class MariaDbProtocol : ICancellingProtocol
         PortTags = ["server.port", "net.peer.port"],
         SessionIdTags = ["db.connection_id"],
         ConnectionCounters = ["db.client.connection.count", "db.client.connections.usage"],
+        CountersSince = "2.3.0",
+        OtherSourceNames = ["connector-net"],
     };
 
     /// <summary>SQL Server has no keyword <c>Port</c>, and 5432 is the port of PostgreSQL.</summary>
@@ -29,6 +31,7 @@ public sealed class MariaDbProtocol : ICancellingProtocol
         Schemes = ["mysql", "mariadb"],
         IsConnectionString = static keywords => keywords.ContainsKey("Server") && keywords.ContainsKey("Database")
             && keywords.GetValueOrDefault("Port") is not (null or "5432"),
+        HostKeywords = ["Server", "Host", "Data Source", "DataSource", "Address", "Addr", "Network Address"],
     };
 
     /// <inheritdoc/>

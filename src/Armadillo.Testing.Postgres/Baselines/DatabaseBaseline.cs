@@ -26,6 +26,7 @@ internal sealed class DatabaseBaseline(
     private readonly TableGrowth _growth = new();
     private readonly UnwritableRelations _unwritable = new();
     private readonly List<string> _keptObjects = [];
+    private long _horizon;
     private DatabaseSchema _capturedSchema = new([], Rows: null);
     private DatabaseSchema _schema = new([], Rows: null);
     private List<Relation> _capturedRelations = [];
@@ -78,8 +79,10 @@ internal sealed class DatabaseBaseline(
         _relations = _capturedRelations = await Relation.ListAsync(connection, server.Exclusions, cancellationToken).ConfigureAwait(false);
         _foreignStorage = (await connection.QueryAsync(OtherStorageQuery, row => row.GetString(0), cancellationToken).ConfigureAwait(false))
             .FirstOrDefault();
-        LastObjectId = (await connection.QueryAsync(NewObjects.LastIdQuery, row => row.GetFieldValue<uint>(0), cancellationToken)
-            .ConfigureAwait(false))[0];
+        (LastObjectId, _horizon) = (await connection.QueryAsync(
+            $"SELECT ({NewObjects.LastIdQuery}), {ChangedObjects.HorizonQuery}",
+            row => (row.GetFieldValue<uint>(0), row.GetInt64(1)),
+            cancellationToken).ConfigureAwait(false))[0];
         var checksums = await HashCatalogsAsync(connection, cancellationToken).ConfigureAwait(false);
         _schema = _capturedSchema = await DatabaseSchema
             .ReadAsync(connection, catalogs, checksums, server.Spec.KeepNewObjects, cancellationToken).ConfigureAwait(false);
@@ -307,7 +310,10 @@ internal sealed class DatabaseBaseline(
             {
                 var created = changed.ExceptBy(_capturedRelations.Select(relation => relation.Name), relation => relation.Name);
                 NoteSchemaChange(created.Any(relation => relation.Kind == RelationKind.Table));
-                return $"the test changed the schema of database {name} ({changedCatalogs})";
+                var gone = _capturedRelations.Select(relation => relation.PlainName).Except(_relations.Select(relation => relation.PlainName));
+                var objects = await ChangedObjects.DescribeAsync(connection, _horizon, gone, cancellationToken).ConfigureAwait(false);
+                var place = name == server.Queue.MainDatabase.Name ? "" : $" of database {name}";
+                return $"the test changed the schema{place} ({objects ?? $"objects in {changedCatalogs}"})";
             }
 
             _schema = extended;

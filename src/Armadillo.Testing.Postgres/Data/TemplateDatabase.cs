@@ -23,7 +23,8 @@ internal static class TemplateDatabase
         var applicationUser = access.Names.ApplicationUser;
         var names = PostgresNames.Create(database: null, access.Names.User) with { ApplicationUser = applicationUser };
         access = access with { Names = names, TestPassword = access.DerivedPassword };
-        await MigrateWithRolesAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
+        var migrated = await MigrateWithRolesAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
+        access = access with { Names = names with { Template = migrated } };
         if (plan.Migrations.Count > 0)
         {
             await NamedDatabases.ThrowIfTablesAreElsewhereAsync(access, cancellationToken).ConfigureAwait(false);
@@ -33,6 +34,11 @@ internal static class TemplateDatabase
         var grantedRoles = applicationUser is null ? "rolname !~ '^pg_'" : "false";
         var grantRoles = RoleMemberships.BuildStatement(access, grantedRoles, plan.InheritsRoles, isExistingServer: false);
         await CompleteAsync(access, grantRoles, "file_copy", cancellationToken).ConfigureAwait(false);
+        if (migrated != names.Template)
+        {
+            await access.AdministerAsync(cancellationToken, $"ALTER DATABASE {migrated} RENAME TO {names.Template}").ConfigureAwait(false);
+        }
+
         var isLocal = DataDirectory.IsOnThisMachine(server.Directories);
         if (!data.CanStore || (!isLocal && !await HasAlteredSystemAsync(access, cancellationToken).ConfigureAwait(false)))
         {
@@ -122,17 +128,18 @@ internal static class TemplateDatabase
         await access.AdministerAsync(cancellationToken, [terminate, .. access.BuildCloneStatements(1, strategy)]).ConfigureAwait(false);
     }
 
-    private static async Task MigrateWithRolesAsync(
+    /// <returns>The name of the migrated database.</returns>
+    private static async Task<string> MigrateWithRolesAsync(
         MigrationPlan plan, PostgresAccess access, Instance server, CancellationToken cancellationToken)
     {
         if (access.Names.ApplicationUser is not { } applicationUser)
         {
             await CreateAndMigrateAsync(access).ConfigureAwait(false);
-            return;
+            return access.Names.Template;
         }
 
         var role = new ApplicationRole(access, applicationUser);
-        await role.MigrateAsync(CreateAndMigrateAsync, server, cancellationToken).ConfigureAwait(false);
+        return await role.MigrateAsync(CreateAndMigrateAsync, plan.Migrations, server, cancellationToken).ConfigureAwait(false);
 
         async Task CreateAndMigrateAsync(PostgresAccess migrationAccess)
         {
@@ -142,7 +149,7 @@ internal static class TemplateDatabase
             await access.AdministerAsync(
                 cancellationToken,
                 $"CREATE ROLE {user} LOGIN SUPERUSER CREATEDB PASSWORD '{access.TestPassword}'",
-                $"CREATE DATABASE {access.Names.Template} OWNER {user}").ConfigureAwait(false);
+                $"CREATE DATABASE {migrationAccess.Names.Template} OWNER {user}").ConfigureAwait(false);
             await MigrateAsync(plan, migrationAccess, server, cancellationToken).ConfigureAwait(false);
         }
     }

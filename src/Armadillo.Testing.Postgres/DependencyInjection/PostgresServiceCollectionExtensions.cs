@@ -41,7 +41,8 @@ public static class PostgresServiceCollectionExtensions
             .WithRecordReader(static server => server.Instance, static server => new Records.PostgresRecords(server))
             .WithResourceReader<TestDatabase>(static (server, database) =>
                 database == server.Queue.MainDatabase ? null : new Records.PostgresRecords(server, database))
-            .WithFunctionProbe(Records.PostgresFunctions.ListInstances, Records.PostgresFunctions.ReadAsync)
+            .WithFunctionProbe(
+                Records.PostgresFunctions.ListInstances, Records.PostgresFunctions.ReadAsync, Records.PostgresFunctions.ReadBodiesAsync)
             .WithLockProbe(
                 static server => [server.Instance], static (server, _, id, token) => PostgresLocks.IsWaitingAsync(server, id, token))
             .WithBundleSection(

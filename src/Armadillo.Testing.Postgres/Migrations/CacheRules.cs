@@ -27,6 +27,12 @@ internal static partial class CacheRules
     public static IEnumerable<string> DescribeReading(IEnumerable<string> scripts) =>
         scripts.Any(ChangedReading().IsMatch) ? ["reading 2"] : [];
 
+    /// <summary>Returns a further part of the key for single scripts of which earlier releases may have taken data for a marker.</summary>
+    public static IEnumerable<string> DescribeMarkers(IEnumerable<string> scripts) => scripts.Any(DownLine().IsMatch) ? ["reading 3"] : [];
+
+    [GeneratedRegex(@"--[ \t-]*(?:migrate:|\+\w+[ \t]+|//[ \t]*@|!|create above / )?(?:downs?|undo|drop below)\b", RegexOptions.IgnoreCase)]
+    private static partial Regex DownLine();
+
     [GeneratedRegex(@"\b(?:begin|start|autocommit|downs?|undo|drop below)\b", RegexOptions.IgnoreCase)]
     private static partial Regex ChangedReading();
 

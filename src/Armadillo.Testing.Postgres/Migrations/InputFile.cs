@@ -43,6 +43,8 @@ internal sealed class InputFile
         }
     }
 
+    public string FilePath => _path;
+
     /// <summary>Its content as UTF-8 without the rows of a large file, only good for finding keywords.</summary>
     public string Text { get; }
 

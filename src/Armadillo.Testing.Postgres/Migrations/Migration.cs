@@ -129,6 +129,7 @@ public sealed partial class Migration : IEquatable<Migration>
             .Select(migration => migration.Content).ToList();
         var scripts = migrations.Where(migration => migration.FolderMigration is not null)
             .Select(migration => migration.ReadScript()).ToList();
+        var singlePaths = migrations.Where(migration => migration.FolderMigration is null).Select(migration => migration._path).ToHashSet();
         var texts = files.Select(file => file.Text).Concat(statements).Concat(scripts.Select(script => script.Text)).ToList();
         var steps = migrations.Select(migration => migration.FindStepKey()).ToList();
         if (steps.Contains(null) || texts.Exists(CacheRules.IsUnpredictable) || scripts.Exists(script => script.HasHiddenIncludes))
@@ -142,6 +143,7 @@ public sealed partial class Migration : IEquatable<Migration>
             texts.Exists(CacheRules.HasTimeAsDefault) ? CacheRules.Today : "", .. DescribeRepetitions(paths),
             .. scripts.Select(script => script.Key),
             .. CacheRules.DescribeReading(files.SelectMany(file => file.ReadPieces()).Concat(statements)),
+            .. CacheRules.DescribeMarkers(files.Where(file => singlePaths.Contains(file.FilePath)).Select(file => file.Text).Concat(statements)),
         ];
     }
 
@@ -162,7 +164,8 @@ public sealed partial class Migration : IEquatable<Migration>
         var file = _path is null
             ? ScriptFile.FromBytes(Encoding.UTF8.GetBytes(Content + "\n"))
             : ScriptFile.Read(_path, SqlDialect.DollarQuotes);
-        return new PsqlScript(file, file.Text, [new ScriptPart(MigrationFiles.RemoveDownPartOrThrow(file.Text), ScriptTransaction.None)]);
+        var upPart = MigrationFiles.RemoveDownPartOrThrow(file.Text, SqlDialect.DollarQuotes);
+        return new PsqlScript(file, file.Text, [new ScriptPart(upPart, ScriptTransaction.None)]);
     }
 
     /// <summary>Runs the code.</summary>

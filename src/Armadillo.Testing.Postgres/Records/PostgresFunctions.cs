@@ -24,17 +24,39 @@ internal static class PostgresFunctions
         WHERE lower(called.proname::text) = ANY ($1) GROUP BY 1
         """;
 
+    /// <summary>A body in the form of the SQL standard is only in the whole definition.</summary>
+    private const string BodiesQuery = """
+        SELECT lower(proname::text), max(CASE
+            WHEN lanname NOT IN ('sql', 'plpgsql') THEN ''
+            WHEN prosrc <> '' THEN prosrc
+            ELSE coalesce(substring(pg_catalog.pg_get_functiondef(p.oid) FROM E'\n(BEGIN ATOMIC.*)'), '') END)
+        FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = p.prolang
+        WHERE lower(proname::text) = ANY ($1) GROUP BY 1 HAVING count(*) = 1
+        """;
+
     public static IEnumerable<Instance> ListInstances(PostgresServer server) =>
         new[] { server.Instance, server.PgBouncer }.OfType<Instance>().Concat(server.Replicas.Select(replica => replica.Instance));
 
-    public static async Task<IReadOnlyDictionary<string, FunctionAccess>> ReadAsync(
-        PostgresServer server, string database, IReadOnlyList<string> names, CancellationToken cancellationToken)
+    public static Task<IReadOnlyDictionary<string, FunctionAccess>> ReadAsync(
+        PostgresServer server, string database, IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        QueryAsync(server, database, Query, names, row => (FunctionAccess)row.GetInt32(1), cancellationToken);
+
+    public static Task<IReadOnlyDictionary<string, string>> ReadBodiesAsync(
+        PostgresServer server, string database, IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        QueryAsync(server, database, BodiesQuery, names, row => row.GetString(1), cancellationToken);
+
+    private static async Task<IReadOnlyDictionary<string, T>> QueryAsync<T>(
+        PostgresServer server,
+        string database,
+        string query,
+        IReadOnlyList<string> names,
+        Func<NpgsqlDataReader, T> readValue,
+        CancellationToken cancellationToken)
     {
         using var source = NpgsqlDataSource.Create(server.Access.CreateResetBuilder(database));
-        using var command = source.CreateCommand(Query);
+        using var command = source.CreateCommand(query);
         command.Parameters.Add(new NpgsqlParameter { Value = names.ToArray() });
-        var rows = await command.ReadRowsAsync(row => (row.GetString(0), (FunctionAccess)row.GetInt32(1)), cancellationToken)
-            .ConfigureAwait(false);
+        var rows = await command.ReadRowsAsync(row => (row.GetString(0), readValue(row)), cancellationToken).ConfigureAwait(false);
         return rows.ToDictionary();
     }
 }

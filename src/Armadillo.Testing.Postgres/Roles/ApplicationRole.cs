@@ -10,11 +10,20 @@ namespace Armadillo.Testing.Postgres.Roles;
 /// </remarks>
 internal sealed class ApplicationRole(PostgresAccess access, string name)
 {
+    /// <summary>
+    /// EF Core remembers its HiLo blocks by the name of the database. With the first name, a seed would take IDs that the new sequence has
+    /// not handed out.
+    /// </summary>
+    private const string SecondRunSuffix = "_again";
+
     /// <summary>Runs the migrations, and repeats them with the role if they have not created it.</summary>
     /// <param name="migrateAsync">Creates the owner and the template, and runs the migrations.</param>
+    /// <param name="migrations">The migrations.</param>
     /// <param name="server">The server.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    public async Task MigrateAsync(Func<PostgresAccess, Task> migrateAsync, Instance server, CancellationToken cancellationToken)
+    /// <returns>The name of the migrated database.</returns>
+    public async Task<string> MigrateAsync(
+        Func<PostgresAccess, Task> migrateAsync, IReadOnlyList<Migration> migrations, Instance server, CancellationToken cancellationToken)
     {
         MigrationException? firstFailure = null;
         try
@@ -32,23 +41,47 @@ internal sealed class ApplicationRole(PostgresAccess access, string name)
 
         if (await ExistsAsync(cancellationToken).ConfigureAwait(false))
         {
-            return;
+            return access.Names.Template;
         }
 
+        var hasCode = migrations.Any(migration => migration.Code is not null);
+        var template = hasCode && !await IsTemplateNamedInSettingsAsync(cancellationToken).ConfigureAwait(false)
+            ? access.Names.Template + SecondRunSuffix
+            : access.Names.Template;
         server.AddNote(new Note($"no migration has created the role {name}, so they run again with it"));
         await UndoMigrationsAsync(cancellationToken).ConfigureAwait(false);
         await access.AdministerAsync(cancellationToken, $"CREATE ROLE {PostgresAccess.Quote(name)} LOGIN").ConfigureAwait(false);
         try
         {
             // With the first connection string, code migrations would get closed connections and the type OIDs of the dropped template.
-            await migrateAsync(access with { Address = access.Address.WithApplicationName("second run") }).ConfigureAwait(false);
+            var address = access.Address.WithApplicationName("second run");
+            await migrateAsync(access with { Address = address, Names = access.Names with { Template = template } }).ConfigureAwait(false);
         }
         catch (MigrationException e) when (firstFailure is not null && RoleHints.SaysThatRoleExists(e.Message, name))
         {
             // They do create the role, and the first failure has prevented that or rolled it back.
             throw firstFailure;
         }
+
+        if (hasCode)
+        {
+            server.WarnOnce($"no migration creates the role {name}, so all have run twice. Code that keeps state in the process may then "
+                + $"seed other values than in one run. Begin the Migrations with SqlMigration.FromSql({QuoteCreation()}).");
+        }
+
+        return template;
     }
+
+    private string QuoteCreation()
+    {
+        var isPlain = name.All(character => char.IsAsciiLetterLower(character) || char.IsAsciiDigit(character) || character == '_');
+        return $"\"CREATE ROLE {(isPlain ? name : PostgresAccess.Quote(name).Replace("\"", "\\\"", StringComparison.Ordinal))}\"";
+    }
+
+    /// <summary>An extension such as pg_cron can be created only in the database that a setting names.</summary>
+    private async Task<bool> IsTemplateNamedInSettingsAsync(CancellationToken cancellationToken) =>
+        await QueryAsync($"SELECT name FROM pg_settings WHERE strpos(setting, '{access.Names.Template}') > 0", cancellationToken)
+            .ConfigureAwait(false) is not [];
 
     private async Task<bool> ExistsAsync(CancellationToken cancellationToken) =>
         await QueryAsync($"SELECT rolname::text FROM pg_roles WHERE rolname = {SqlText.Literal(name)}", cancellationToken)

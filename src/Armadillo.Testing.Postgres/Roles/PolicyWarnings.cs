@@ -33,7 +33,15 @@ internal static class PolicyWarnings
     public static async Task WarnAsync(
         Instance server, PostgresNames names, NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        if (await connection.QueryAsync("SELECT FROM pg_policy LIMIT 1", _ => true, cancellationToken).ConfigureAwait(false) is [])
+        const string Query = "SELECT EXISTS (TABLE pg_policy), EXISTS (TABLE pg_default_acl)";
+        var found = await connection.QueryAsync(Query, row => (row.GetBoolean(0), row.GetBoolean(1)), cancellationToken).ConfigureAwait(false);
+        var (hasPolicies, hasDefaultPrivileges) = found[0];
+        if (hasDefaultPrivileges)
+        {
+            await DefaultPrivileges.WarnAsync(server, names, connection, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (!hasPolicies)
         {
             return;
         }

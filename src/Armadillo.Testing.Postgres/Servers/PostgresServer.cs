@@ -30,6 +30,7 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     private readonly List<(TestDatabase Database, string? Test, ResourceOwner? Owner)> _createdDatabases = [];
 
     private readonly ConcurrentDictionary<TestDatabase, bool> _databasesOfParallelTests = [];
+    private readonly DroppedOptions? _droppedOptions;
     private TestDatabase? _exclusiveDatabase;
     private bool _hasHandedOutDatabase;
 
@@ -42,6 +43,7 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
         PgBouncer = topology.Instances.FirstOrDefault(instance => instance.Name == PgBouncerBuilder.GetName(spec.Name));
         PgBouncerConsole = PgBouncer is null ? null : PgBouncerConsole.FromInstance(PgBouncer);
         PgBouncerConsole?.Topology = topology;
+        _droppedOptions = DroppedOptions.Watch(PgBouncer, spec.PgBouncerSettings);
         SuperuserClient = new SuperuserClient(Instance, Access);
         KeptConnections = new KeptConnections(SuperuserClient, MayKeepConnection);
         Instances = new PostgresInstances(this);
@@ -272,6 +274,7 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     /// <summary>Closes the connections of this object.</summary>
     internal async Task CloseConnectionsAsync()
     {
+        _droppedOptions?.Dispose();
         await KeptConnections.DisableAsync().ConfigureAwait(false);
         await Queue.DisposeAsync().ConfigureAwait(false);
         await SuperuserClient.DisposeAsync().ConfigureAwait(false);

@@ -53,7 +53,7 @@ public sealed class FolderMigration
     /// <summary>Reads the file, and returns what its tool runs of it: without down sections, and with the values of placeholders.</summary>
     /// <exception cref="InvalidDataException">The file cannot run. The message begins with the line, as in "line 3: ".</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public IReadOnlyList<ScriptPart> Read() => ApplyRules(FolderScript.ReadWhole(_path));
+    public IReadOnlyList<ScriptPart> Read() => ApplyRules(FolderScript.ReadWhole(_path), dialect: null);
 
     /// <summary>Does what <see cref="Read"/> does, but leaves the rows of a large file on disk.</summary>
     /// <param name="dialect">The dialect of the server.</param>
@@ -63,7 +63,7 @@ public sealed class FolderMigration
     {
         ArgumentNullException.ThrowIfNull(dialect);
         var file = FolderScript.Read(_path, dialect, _settings.Tool);
-        return (file, ApplyRules(file.Text));
+        return (file, ApplyRules(file.Text, dialect));
     }
 
     /// <summary>Writes a warning about how the file runs to the event log and to the console.</summary>
@@ -76,8 +76,9 @@ public sealed class FolderMigration
         ConsoleLine.WriteAlways($"[{server.Name}] warning: in '{Folder.Call.Path}', {RelativePath} {text}");
     }
 
-    private IReadOnlyList<ScriptPart> ApplyRules(string text)
+    private List<ScriptPart> ApplyRules(string original, SqlDialect? dialect)
     {
+        var text = QuotedMarkers.Hide(original, dialect?.Quoting);
         var rules = KnownTools.Get(_settings.Tool);
 
         // A folder may borrow the names of one tool and the markers of another.
@@ -86,6 +87,7 @@ public sealed class FolderMigration
             text = DownSections.RemoveAny(text);
         }
 
-        return rules.Read(new ScriptSource(text, _settings, Folder.Call));
+        var parts = rules.Read(new ScriptSource(text, _settings, Folder.Call));
+        return [.. parts.Select(part => part with { Text = QuotedMarkers.Restore(part.Text, original) })];
     }
 }

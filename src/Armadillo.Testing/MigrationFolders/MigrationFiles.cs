@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using Armadillo.Testing.MigrationFolders;
 using Armadillo.Testing.MigrationFolders.Reading;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Kits;
 
@@ -22,7 +24,7 @@ public static class MigrationFiles
     public static string RemoveDownPart(string sql)
     {
         ArgumentNullException.ThrowIfNull(sql);
-        return DownSections.RemoveAny(sql, refusesDoubt: false);
+        return Remove(sql, quoting: null, refusesDoubt: false);
     }
 
     /// <summary>Does what <see cref="RemoveDownPart"/> does, but refuses a down marker that reads like a comment.</summary>
@@ -32,6 +34,21 @@ public static class MigrationFiles
     public static string RemoveDownPartOrThrow(string sql)
     {
         ArgumentNullException.ThrowIfNull(sql);
-        return DownSections.RemoveAny(sql);
+        return Remove(sql, quoting: null, refusesDoubt: true);
     }
+
+    /// <summary>Does what <see cref="RemoveDownPartOrThrow(string)"/> does, and tells strings from markers by the server's rules.</summary>
+    /// <param name="sql">The text, as for <see cref="RemoveDownPart"/>.</param>
+    /// <param name="dialect">The dialect of the server.</param>
+    /// <inheritdoc cref="RemoveDownPartOrThrow(string)" path="/exception"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static string RemoveDownPartOrThrow(string sql, SqlDialect dialect)
+    {
+        ArgumentNullException.ThrowIfNull(sql);
+        ArgumentNullException.ThrowIfNull(dialect);
+        return Remove(sql, dialect.Quoting, refusesDoubt: true);
+    }
+
+    private static string Remove(string sql, SqlQuoting? quoting, bool refusesDoubt) =>
+        QuotedMarkers.Restore(DownSections.RemoveAny(QuotedMarkers.Hide(sql, quoting), refusesDoubt), sql);
 }

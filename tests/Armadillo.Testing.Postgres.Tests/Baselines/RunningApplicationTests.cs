@@ -48,7 +48,10 @@ public sealed class RunningApplicationTests :
         [
             (() => shop.RunAsync("INSERT INTO jobs VALUES (1); DELETE FROM users"), "^$"),
             (() => shop.RunAsync(Terminate), "^[^\n]*app restarted, because the test terminated sessions of db$"),
-            (() => shop.RunAsync("DROP TABLE jobs"), @"slow reset of db: the test changed the schema of database test_1 \(.*pg_class"),
+            (() => shop.RunAsync("DROP TABLE jobs"), @"slow reset of db: the test changed the schema \(public.jobs\)"),
+            (
+                () => shop.RunAsync("CREATE INDEX ON jobs (id); CREATE TABLE parcels (id serial); CREATE TYPE size AS ENUM ()"),
+                @"schema \(public.jobs, public.parcels, public.size, public.parcels_id_seq\)"),
             (() => shop["db"].RestartAsync(), "app restarted, because the test restarted db"),
             (() => shop["db"].KillAsync(), "db started"),
             (() => shop["app"].RestartAsync(), "^$"),

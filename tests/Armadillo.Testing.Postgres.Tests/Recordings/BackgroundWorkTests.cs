@@ -1,4 +1,5 @@
 using Armadillo.Testing.Postgres.Tests.FailurePoints;
+using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -34,6 +35,64 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
             await RunAsync(connection, Payment);
             await transaction.CommitAsync();
         }
+    }
+
+    [Fact]
+    public async Task A_connection_that_is_leaked_beside_a_worker_is_found_or_gets_a_warning()
+    {
+        await using var source = NpgsqlDataSource.Create(database.ConnectionString);
+        await using var leaked = source.CreateConnection();
+        using var end = new CancellationTokenSource();
+        var polling = Task.CompletedTask;
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await leaked.OpenAsync();
+            await RunAsync(leaked, Order);
+            await _worker.RunAsync(PollOnceAsync);
+            polling = _worker.RunAsync(PollAsync);
+        });
+        await end.CancelAsync();
+        await polling;
+
+        // The proof needs a request of the worker within half a second.
+        var outcome = Record.Exception(sent.AssertNothingLeftOpen)?.Message ?? Assert.Single(sent.Content.Context.Warnings.Printed);
+        Assert.Matches("not returned 1 of its connections|a background worker may hold it", outcome);
+
+        async Task PollAsync()
+        {
+            while (!end.IsCancellationRequested)
+            {
+                await PollOnceAsync();
+            }
+        }
+
+        async Task PollOnceAsync()
+        {
+            await using var command = source.CreateCommand("SELECT pg_sleep(0.02)");
+            await command.ExecuteNonQueryAsync();
+        }
+    }
+
+    [Fact]
+    public async Task A_connection_that_a_worker_keeps_fails_no_action()
+    {
+        await using var source = NpgsqlDataSource.Create(database.ConnectionString);
+        await using var kept = source.CreateConnection();
+
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await using var order = source.CreateCommand(Order);
+            await order.ExecuteNonQueryAsync();
+            await _worker.RunAsync(async () =>
+            {
+                await kept.OpenAsync();
+                await RunAsync(kept, "SELECT 1");
+            });
+        });
+
+        sent.AssertNothingLeftOpen();
+        Assert.Contains("a background worker may hold it", Assert.Single(sent.Content.Context.Warnings.Printed), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -40,6 +40,18 @@ public sealed class LeakTests(TestDatabase database) : IClassFixture<StrictShop>
     }
 
     [Fact]
+    public async Task A_connection_of_a_pool_with_a_name_gets_a_warning()
+    {
+        await using var source = new NpgsqlDataSourceBuilder(database.ConnectionString) { Name = "shop" }.Build();
+        await using var connection = source.CreateConnection();
+
+        var sent = await database.RecordRequestsAsync(connection.OpenAsync);
+        sent.AssertNothingLeftOpen();
+
+        Assert.Contains("a pool whose name", Assert.Single(sent.Content.Context.Warnings.Printed), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_counters_of_the_driver_show_a_leaked_connection()
     {
         await using var connection = new NpgsqlConnection(database.ConnectionString);

@@ -3,6 +3,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Recordings;
 using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Tests.Baselines;
+using Microsoft.EntityFrameworkCore;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 
@@ -101,7 +102,7 @@ public sealed class ApplicationUserTests : ServerTestBase
     }
 
     [Fact]
-    public async Task The_second_run_of_a_code_migration_knows_the_new_types()
+    public async Task The_second_run_of_a_code_migration_knows_the_new_types_and_reserves_its_own_IDs()
     {
         var seed = Migration.FromCode("tags", async (database, cancellationToken) =>
         {
@@ -110,12 +111,38 @@ public sealed class ApplicationUserTests : ServerTestBase
             await using var insert = new NpgsqlCommand("INSERT INTO tags VALUES ($1)", connection);
             insert.Parameters.Add(new NpgsqlParameter { Value = new Dictionary<string, string> { ["kind"] = "tea" } });
             await insert.ExecuteNonQueryAsync(cancellationToken);
+            await using var catalog = new Catalog(database.ConnectionString);
+            catalog.AddRange(new Product(), new Product());
+            await catalog.SaveChangesAsync(cancellationToken);
         });
-        var spec = CreateSpec("CREATE TABLE tags (pairs hstore)");
+        var spec = CreateSpec("""CREATE TABLE tags (pairs hstore); CREATE TABLE "Product" ("Id" int); CREATE SEQUENCE blocks INCREMENT 10""");
 
         await using var server = await StartAsync(spec with { Extensions = ["hstore"], Migrations = [.. spec.Migrations, seed] });
 
         Assert.Equal("tea", await QueryAsync(server.OwnerConnectionString, "SELECT pairs -> 'kind' FROM tags"));
+        const string Ids = """SELECT concat(array_agg("Id" ORDER BY "Id"), nextval('blocks')) FROM "Product" """;
+        Assert.Equal("{1,2}11", await QueryAsync(server.OwnerConnectionString, Ids));
+        Assert.Contains("all have run twice", SpecFixture.ReadWarnings(server.Topology), StringComparison.Ordinal);
+        await using var copy = await server.CreateDatabaseAsync();
+        Assert.Equal(1, await copy.Owner.ExecuteScalarAsync<long>("SELECT count(*) FROM tags"));
+    }
+
+    [Fact]
+    public async Task Default_privileges_of_a_role_that_does_not_migrate_are_named_unless_their_grants_exist()
+    {
+        await using var server = await StartAsync(CreateSpec("""
+            CREATE ROLE "Shop's app"; CREATE ROLE dumper; CREATE ROLE definer;
+            ALTER DEFAULT PRIVILEGES FOR ROLE postgres GRANT DELETE ON TABLES TO "Shop's app";
+            ALTER DEFAULT PRIVILEGES FOR ROLE dumper GRANT SELECT ON TABLES TO support;
+            ALTER DEFAULT PRIVILEGES FOR ROLE definer REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC;
+            CREATE FUNCTION f() RETURNS int RETURN 1
+            """));
+
+        var warnings = SpecFixture.ReadWarnings(server.Topology);
+
+        Assert.Matches("role postgres do not apply to objects such as notes.*User = \"postgres\"", warnings);
+        Assert.Contains("role definer do not apply to objects such as f()", warnings, StringComparison.Ordinal);
+        Assert.DoesNotContain("dumper", warnings, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -154,6 +181,18 @@ public sealed class ApplicationUserTests : ServerTestBase
         ApplicationUser = "Shop's app",
         Migrations = [Migration.FromSql(Notes), Migration.FromSql(sql)],
     };
+
+    private sealed class Catalog(string connectionString) : DbContext
+    {
+        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder.UseNpgsql(connectionString);
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseHiLo("blocks").Entity<Product>();
+    }
+
+    private sealed class Product
+    {
+        public int Id { get; set; }
+    }
 
     [ObserveConnections]
     private sealed class Observed : PostgresFixture;

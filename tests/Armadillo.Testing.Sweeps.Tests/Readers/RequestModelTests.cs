@@ -30,6 +30,17 @@ public sealed class RequestModelTests
     }
 
     [Theory]
+    [InlineData("SELECT * FROM a LEFT JOIN (b CROSS JOIN c) USING (id)", "a b c")]
+    [InlineData("SELECT * FROM ((s.a JOIN b ON true) JOIN (c, d) ON true), e", "a b c d e")]
+    [InlineData("SELECT STRAIGHT_JOIN x FROM a STRAIGHT_JOIN b ON true", "a b")]
+    [InlineData("SELECT * FROM (SELECT x, y FROM a) q, ((SELECT 1) UNION SELECT z, w FROM b) r, (VALUES (1), (2)) v", "a b")]
+    [InlineData("DELETE FROM z USING (a JOIN b USING (id))", "a b")]
+    [InlineData("UPDATE z JOIN (a JOIN b ON true) ON true SET z.n = 1", "a b")]
+    public void The_tables_of_nested_joins_are_read(string sql, string tables) => Assert.Equal(
+        tables.Split(' '),
+        Read(sql).Statements[0].Tables.Where(access => access.Kind == TableAccessKind.Read).Select(access => access.Table).Order());
+
+    [Theory]
     [InlineData("TRUNCATE a, b", "a b")]
     [InlineData("UPDATE a x JOIN b y ON x.id = y.id SET y.n = 1", "b")]
     [InlineData("DELETE y FROM a x JOIN b y ON x.id = y.id", "b")]

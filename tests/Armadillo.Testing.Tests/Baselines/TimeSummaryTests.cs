@@ -43,6 +43,21 @@ public sealed class TimeSummaryTests
     }
 
     [Fact]
+    public void Changes_of_different_tables_count_as_one_cause()
+    {
+        var summary = new TimeSummary();
+        foreach (var table in "a b c a d".Split(' '))
+        {
+            summary.CountReset("Shop", TimeSpan.FromSeconds(1));
+            summary.AddSlowReset("Shop", TimeLoss.OfSchemaChange($"the test changed {table}"), TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal(
+            ["[Shop] 5 of 5 resets were slow (5 s), because the test changed a, or made a similar change."],
+            summary.Describe(TimeSpan.FromSeconds(6)));
+    }
+
+    [Fact]
     public void Restarts_between_classes_are_named_however_many_tests_each_class_has()
     {
         var line = Assert.Single(Describe(resetCount: 200, slowCount: 10, secondsEach: 1, TimeLoss.SchemaOfClass));

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.MigrationFolders;
 using Armadillo.Testing.MigrationFolders.Scripts;
 using Armadillo.Testing.Protocols.Dialects;
@@ -46,6 +47,24 @@ public sealed class LargeScriptTests : IDisposable
         var path = _folder.Write("a.sql", $"{Repeat(Insert)}{statement};\n{Repeat(Insert)}");
 
         Assert.Contains(statement, ScriptFile.Read(path, SqlDialect.DollarQuotes).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("INSERT INTO t VALUES (#, '~\n-- Ann');\n", "begin with --")]
+    [InlineData("INSERT INTO t VALUES (#, \"#~\");\n", "double quotes")]
+    [InlineData("INSERT INTO t VALUES (#, '${name}~');\n", "placeholders")]
+    public void Rows_that_cannot_stay_in_the_file_and_do_not_fit_into_memory_are_refused_with_the_reason(string row, string reason)
+    {
+        var path = _folder.Write("a.sql", Repeat(row));
+        var placeholder = new Regex(@"\A\$\{");
+        var scan = KnownScans.GetOrScan(() => File.OpenRead(path), SqlDialect.Backticks, placeholder);
+
+        var failure = Assert.Throws<InvalidDataException>(() => Check(availableBytes: scan.Length));
+        Check(availableBytes: scan.Length * 100);
+
+        Assert.Contains(reason, failure.Message, StringComparison.Ordinal);
+
+        void Check(long availableBytes) => UnstreamedRows.ThrowIfTooLarge(() => File.OpenRead(path), scan, placeholder, availableBytes);
     }
 
     [Theory]

@@ -32,7 +32,7 @@ internal sealed class FolderFile(string fullPath, string relativePath)
     {
         try
         {
-            return FolderScript.Read(fullPath, dialect: null, tool: null).Text;
+            return QuotedMarkers.Hide(FolderScript.Read(fullPath, dialect: null, tool: null).Text, quoting: null);
         }
         catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
         {

@@ -13,9 +13,9 @@ internal static class KnownScans
 {
     private const int MaxCount = 256;
 
-    private static readonly ConcurrentDictionary<(string Hash, SqlDialect Dialect, Regex? Placeholder), List<Omission>> _results = [];
+    private static readonly ConcurrentDictionary<(string Hash, SqlDialect Dialect, Regex? Placeholder), ScriptScan> _results = [];
 
-    public static IReadOnlyList<Omission> GetOrScan(Func<Stream> open, SqlDialect dialect, Regex? placeholder)
+    public static ScriptScan GetOrScan(Func<Stream> open, SqlDialect dialect, Regex? placeholder)
     {
         if (_results.Count >= MaxCount)
         {
@@ -26,7 +26,11 @@ internal static class KnownScans
         return _results.GetOrAdd((Convert.ToHexString(SHA256.HashData(hashed)), dialect, placeholder), _ =>
         {
             using var scanned = open();
-            return new RowScanner(scanned, dialect, placeholder).Scan();
+            var scanner = new RowScanner(scanned, dialect, placeholder);
+            return new ScriptScan(scanner.Scan(), scanner.Position.Offset);
         });
     }
 }
+
+/// <summary>The parts of a script that stay in its file, and the length of the whole script in bytes.</summary>
+internal sealed record ScriptScan(IReadOnlyList<Omission> Omissions, long Length);

@@ -105,7 +105,9 @@ public sealed class ScriptFile
 
     private static ScriptFile Abridge(Func<Stream> open, SqlDialect dialect, Regex? placeholder)
     {
-        var omissions = KnownScans.GetOrScan(open, dialect, placeholder);
+        var scan = KnownScans.GetOrScan(open, dialect, placeholder);
+        UnstreamedRows.ThrowIfTooLarge(open, scan, placeholder, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        var omissions = scan.Omissions;
         using var source = open();
         var isVerbatim = source is FileStream { Position: 0 };
         using var text = new MemoryStream();
@@ -123,7 +125,7 @@ public sealed class ScriptFile
         return omissions.Count == 0 ? new ScriptFile(content, open: null) : new ScriptFile(content, open) { IsVerbatim = isVerbatim };
     }
 
-    private static void Skip(Stream source, long length)
+    internal static void Skip(Stream source, long length)
     {
         if (source.CanSeek)
         {

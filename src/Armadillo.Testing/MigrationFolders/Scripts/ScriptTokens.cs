@@ -175,7 +175,15 @@ internal sealed class ScriptTokens(ScriptCursor cursor, SqlDialect dialect, Rege
     private ScriptToken? ReadDollarQuote(ReadOnlySpan<byte> rest)
     {
         var length = rest[1..].IndexOfAny(_tagEnds) + 2;
-        if (length < 2 || rest[length - 1] != '$' || _digits.Contains(rest[1]))
+        if (length > 2 && _digits.Contains(rest[1]))
+        {
+            // A parameter ends before a dollar sign, unlike a word.
+            IsSignificant = IsPlaceholder(rest);
+            cursor.Skip(length - 1);
+            return ScriptToken.Code;
+        }
+
+        if (length < 2 || rest[length - 1] != '$')
         {
             return null;
         }

@@ -92,6 +92,9 @@ public sealed record InstancePlan
         : string.Join(' ', Arguments.Prepend(Program).Select(ShellText.Quote));
 
     /// <summary>Tells a mask the secrets in its arguments, its variables and what it offers.</summary>
+    /// <summary>The result of <see cref="InstanceSpec.DescribeProduct"/>.</summary>
+    internal string? Product { get; init; }
+
     internal void AddSecretsTo(SecretMask mask) => mask.AddInstance(Arguments, Environment.Concat(Access), [Spec.Name, Spec.Role]);
 
     /// <summary>Removes what was created on a server that others run. Does nothing the second time.</summary>

@@ -197,6 +197,7 @@ internal sealed class TopologyPlanner(
         {
             Spec = instance,
             Allocation = linkedContext.Self,
+            Product = instance.DescribeProduct?.Invoke(context),
             HeldLease = await AcquireLeaseAsync(instance, context, callbacks).ConfigureAwait(false),
             Program = instance is { IsLaunched: true, Container: null } ? programs[instance.Program] : instance.Program,
             Arguments = await callbacks.RunAsync($"Arguments of '{instance.Name}'", () => instance.Arguments(context).ToList()).ConfigureAwait(false),

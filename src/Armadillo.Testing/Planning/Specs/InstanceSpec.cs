@@ -99,6 +99,9 @@ public sealed record InstanceSpec
     /// <summary>Creates the protocol of its first port, which sweeps read. Called once per instance. Default: HTTP/1.1.</summary>
     public Func<IWireProtocol>? CreateProtocol { get; init; }
 
+    /// <summary>For kits: returns the product and its version, if only <see cref="PlanContext.Answers"/> show them. Default: none.</summary>
+    public Func<PlanContext, string?>? DescribeProduct { get; init; }
+
     /// <summary>
     /// For kits: whether failure points can select the requests of tests to its first port without <c>[ObserveConnections]</c>. The kit's
     /// clients must then use <c>FindFailurePointLink</c>. Default: false.

@@ -3,7 +3,8 @@ namespace Armadillo.Testing.Specs;
 /// <summary>Combines topologies into one. What a spec does with "all instances" still means those of its own topology.</summary>
 internal static class SystemTopology
 {
-    private static readonly Condition _serversReady = Condition.When("its servers are ready", static (_, _) => ValueTask.FromResult((true, "they are")));
+    private static readonly Condition _serversReady =
+        Condition.When("its servers are ready", static (_, _) => ValueTask.FromResult((true, "each has passed its readiness check")));
 
     /// <exception cref="SpecException">They do not fit together; all problems are named.</exception>
     public static TopologySpec Combine(string name, IReadOnlyList<TopologySpec> parts)

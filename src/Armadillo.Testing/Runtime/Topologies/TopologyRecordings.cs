@@ -28,7 +28,7 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
 
         var probes = services.GetServices<KitFunctionProbes>().SelectMany(kit => kit.Create());
         var functions = await FunctionCatalog.ReadAsync(recorder.Kept.ToList(), probes).ConfigureAwait(false);
-        return recorder.ToRecording(topology.Parts.Secrets, functions);
+        return recorder.ToRecording(topology.Parts.Secrets, functions, new RecordingWarnings(topology.Parts.Host.WarnOnce));
     }
 
     private static List<LinkTarget> ListTargets(TopologyLinks links, Instance server)
@@ -88,8 +88,13 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
 
         var servers = topology.Instances.Where(IsServer).ToList();
         var withPeers = servers.Where(one => servers.Exists(other => other != one && Dependents.AreRelated(topology, one, other)));
+        var related = servers.Where(server => Dependents.GetDependencies(topology, server).Intersect(chosen ?? []).Any());
+        var relatedTargets = related.SelectMany(server => links.Callers.Endpoints.Where(endpoint => endpoint.Name == server.Name))
+            .SelectMany(endpoint => endpoint.Targets);
         return new RecordingScope(targets, database)
         {
+            RelatedPorts = relatedTargets.Select(target => target.Port).ToHashSet(),
+            HasApplication = topology.Activity.Hosts.Any(),
             HasOneUser = topology.Parts.Use.HasOneUser,
             Servers = servers.Select(server => server.Name).ToHashSet(),
             ServersWithPeers = withPeers.Select(server => server.Name).ToHashSet(),

@@ -7,9 +7,28 @@ namespace Armadillo.Testing.ForeignServers;
 internal sealed partial class AddressValue
 {
     private const int MaxLength = 8192;
-    private static readonly string[] _hostKeywords = ["Host", "Server", "Data Source", "DataSource", "Address", "HostName"];
+
+    private static readonly string[] _hostKeywords =
+        ["Host", "Server", "Data Source", "DataSource", "Address", "HostName", "Addr", "Network Address"];
+
+    private static readonly string[] _databaseKeywords = ["Database", "DB", "Initial Catalog"];
+
+    /// <summary>
+    /// The keywords of Microsoft.Data.SqlClient, ODBC and OLE DB that identify them, without spaces. See
+    /// https://learn.microsoft.com/dotnet/api/microsoft.data.sqlclient.sqlconnection.connectionstring.
+    /// </summary>
+    private static readonly string[] _sqlServerKeywords =
+    [
+        "Trusted_Connection", "IntegratedSecurity", "TrustServerCertificate", "Encrypt", "MultipleActiveResultSets", "Authentication",
+        "AttachDbFilename", "ApplicationIntent", "MultiSubnetFailover", "FailoverPartner", "ConnectRetryCount", "UserInstance",
+        "WorkstationID", "PacketSize", "HostNameInCertificate", "ColumnEncryptionSetting", "Driver", "Provider",
+    ];
+
+    /// <summary>The default ports of SQL Server, Oracle, Firebird, MySQL, PostgreSQL, ClickHouse and Db2.</summary>
+    private static readonly int?[] _databasePorts = [1433, 1521, 3050, 3306, 5432, 8123, 8443, 9000, 50000];
 
     private readonly Dictionary<string, string> _keywords = new(StringComparer.OrdinalIgnoreCase);
+    private bool _isForSqlServer;
 
     public AddressValue(string text)
     {
@@ -45,6 +64,11 @@ internal sealed partial class AddressValue
         || product.IsConnectionString(_keywords)
         || Addresses.Exists(address => address.Port == product.DefaultPort);
 
+    /// <summary>Returns whether a driver of a product would accept the value, and nothing in it points to another product.</summary>
+    public bool MayBelongTo(ServerAddressing product) => !_isForSqlServer
+        && product.HostKeywords.Any(_keywords.ContainsKey) && _databaseKeywords.Any(_keywords.ContainsKey)
+        && Addresses.Exists(address => !_databasePorts.Contains(address.Port));
+
     /// <summary>Not <see cref="Uri"/>, which refuses several hosts. The last @ ends the login, so no password becomes a host.</summary>
     [GeneratedRegex(@"^(jdbc:)?(?<scheme>[a-zA-Z][\w+.-]*)://([^?]*@|[^/]*@)?(?<hosts>[^/?#]*)")]
     private static partial Regex Url();
@@ -62,6 +86,12 @@ internal sealed partial class AddressValue
         }
 
         AddHosts(hosts, HostAndPort.ParsePort(_keywords.GetValueOrDefault("Port")));
+
+        // Only SQL Server writes a port after a comma, and sa is its administrator.
+        var keywords = _keywords.Keys.Select(keyword => keyword.Replace(" ", "", StringComparison.Ordinal));
+        _isForSqlServer = keywords.Intersect(_sqlServerKeywords, StringComparer.OrdinalIgnoreCase).Any()
+            || HostAndPort.ParsePort(hosts.Split(',').ElementAtOrDefault(1)) is not null
+            || (_keywords.GetValueOrDefault("User ID") ?? _keywords.GetValueOrDefault("User") ?? _keywords.GetValueOrDefault("UID")) == "sa";
     }
 
     private void AddKeywords(IEnumerable<string> pairs)

@@ -28,6 +28,7 @@ public sealed class ApplicationWatch
     private readonly ForeignServerRules _rules;
     private readonly ConcurrentDictionary<ObservedConnection, ForeignUse?> _verdicts = [];
     private readonly ConditionalWeakTable<ConfiguredValue, StrongBox<ForeignUse?>> _valueVerdicts = [];
+    private readonly ConcurrentDictionary<string, bool> _suspicions = [];
     private readonly List<FixtureServer> _unusedBeforeStart;
     private ImmutableList<ForeignUse> _findings = [];
     private volatile bool _areServicesUsed;
@@ -45,7 +46,7 @@ public sealed class ApplicationWatch
         _drivers = known.Where(server => server.Tracing is not null).DistinctBy(server => server.Tracing!.SourceName)
             .ToDictionary(server => server.Tracing!.SourceName);
         _rules = new ForeignServerRules(testBed.FixtureName, _topology, known, listValues);
-        ConnectionListener.Listen(_drivers.Keys);
+        ConnectionListener.Listen(_drivers.Values.SelectMany(server => server.SourceNames));
     }
 
     /// <summary>The options of the fixture.</summary>
@@ -86,11 +87,23 @@ public sealed class ApplicationWatch
         using var reading = ConfigurationReads.Begin();
         HookBoundary.Run("check a value in the configuration of an application", () =>
         {
-            if (findValue() is { } value && FindUse(value) is { } use)
+            var use = findValue() is { } value ? FindUse(value) : null;
+            if (use is { IsSuspicion: false })
             {
                 Report(use, canRefuse: true);
             }
+            else if (use is not null && _suspicions.TryAdd(use.Message, true))
+            {
+                Warn(use.Message);
+            }
         });
+    }
+
+    /// <summary>Returns the code that gives a value the address of the fixture's server of the same product; null without one.</summary>
+    public string? WriteSettings(ConfiguredValue value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        return _rules.WriteSettings(value);
     }
 
     /// <summary>Throws if the application has used a foreign server against the options, even if it has caught the refusal.</summary>
@@ -170,6 +183,18 @@ public sealed class ApplicationWatch
     }
 
     /// <summary>
+    /// Refuses a command that does not name its server, once the application has connected to a foreign one. The connection itself cannot
+    /// be refused, because a socket shows its address too late.
+    /// </summary>
+    internal void CheckCommand(string source)
+    {
+        if (_current.Value is not null && _findings.Find(use => use.OpenFor?.SourceNames.Contains(source) is true) is { } use)
+        {
+            Report(use, canRefuse: true);
+        }
+    }
+
+    /// <summary>
     /// Returns the findings for a test that ends. The fixture's own application may keep a connection or a value, so its findings apply to
     /// every later test too. Later tests usually do not use a copy.
     /// </summary>
@@ -193,6 +218,11 @@ public sealed class ApplicationWatch
     /// <summary>Counts the use of a link where the execution context cannot show the caller.</summary>
     internal void NoteUsedLinks()
     {
+        foreach (var server in _servers.Where(server => server.PoolerName is not null))
+        {
+            _uses?.NotePooler(_application, server, _testBed.FixtureName);
+        }
+
         foreach (var server in _servers.Where(server => _uses?.WasUsed(_application, server.Name) is false))
         {
             // Nothing shows whether a test has taken the services of a copy.

@@ -79,8 +79,14 @@ internal static class ConnectionListener
 
     private static ActivitySamplingResult SampleDriver(ref ActivityCreationOptions<ActivityContext> options)
     {
-        if (ApplicationWatch.Current is not { } watch || watch.FindDriver(options.Source.Name) is not { Tracing: { } tracing } driver)
+        if (ApplicationWatch.Current is not { } watch)
         {
+            return ActivitySamplingResult.None;
+        }
+
+        if (watch.FindDriver(options.Source.Name) is not { Tracing: { } tracing } driver)
+        {
+            watch.CheckCommand(options.Source.Name);
             return ActivitySamplingResult.None;
         }
 
@@ -92,6 +98,7 @@ internal static class ConnectionListener
             return ActivitySamplingResult.None;
         }
 
+        watch.CheckCommand(options.Source.Name);
         var namesServerLater = tracing.NeedsActivity?.Invoke(options.Name, tags) is true
             || tracing.OpensConnection?.Invoke(options.Name) is true;
         return namesServerLater ? ActivitySamplingResult.AllData : ActivitySamplingResult.None;

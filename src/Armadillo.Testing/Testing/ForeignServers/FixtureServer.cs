@@ -30,13 +30,25 @@ internal sealed class FixtureServer
 
     public DriverTracing? Tracing { get; }
 
+    /// <summary>The activity sources of all drivers for the product.</summary>
+    public IReadOnlyList<string> SourceNames => Tracing is null ? [] : [Tracing.SourceName, .. Tracing.OtherSourceNames];
+
     /// <summary>Whether any client has used a link to the server. Also true without links, because nothing is known then.</summary>
     public bool MayHaveHadClients => !_instances.Exists(instance => instance.Plan.Allocation.HasClientLink)
         || _instances.Exists(instance => _topology.Parts.AnyLinks?.WasUsed(instance.Name) ?? true)
         || IsReachedDirectly;
 
+    /// <summary>The name of its connection pooler; null for none.</summary>
+    public string? PoolerName => Pooler?.Name;
+
+    /// <summary>Whether any client has used a link to the pooler. Also true if nothing is known.</summary>
+    public bool MayHaveUsedPooler => Pooler is not { Plan.Allocation.HasClientLink: true } pooler
+        || (_topology.Parts.AnyLinks?.WasUsed(pooler.Name) ?? true) || _topology.Parts.IsReachedDirectly(pooler);
+
     public bool WasUsedByInstances =>
         _instances.Exists(instance => _topology.Parts.Links?.WasUsedByInstances(instance.Name) is true) || IsReachedDirectly;
+
+    private Instance? Pooler => Product?.PoolerRole is { } role ? _instances.Find(instance => instance.Plan.Spec.Role == role) : null;
 
     private bool IsReachedDirectly => _isReachedDirectly ??= _instances.Exists(_topology.Parts.IsReachedDirectly);
 

@@ -7,7 +7,14 @@ namespace Armadillo.Testing.ForeignServers;
 /// <summary>The use of a server that does not belong to the fixture.</summary>
 /// <param name="Message">The cause and the remedy. Of a configured value, only the address is shown.</param>
 /// <param name="IsTestServer">Whether another fixture runs the server, so that no lasting data is at risk.</param>
-internal sealed record ForeignUse(string Message, bool IsTestServer = false);
+internal sealed record ForeignUse(string Message, bool IsTestServer = false)
+{
+    /// <summary>Whether the evidence allows only a warning.</summary>
+    public bool IsSuspicion { get; init; }
+
+    /// <summary>The server whose drivers must send no further command, because a connection to the foreign server is open.</summary>
+    public FixtureServer? OpenFor { get; init; }
+}
 
 /// <summary>Decides whether a configured value or a connection leads to a foreign server of a product that the fixture provides.</summary>
 /// <param name="fixture">The name of the fixture.</param>
@@ -22,8 +29,8 @@ internal sealed class ForeignServerRules(
     public ForeignUse? FindUse(ConfiguredValue read)
     {
         _readKeys.TryAdd(read.Key, true);
-        var server = servers.Where(server => read.Value.BelongsTo(server.Product!) || IsAddressUnderProductName(read, server))
-            .MaxBy(server => NamesServer(read, server));
+        var certain = FindServer(read);
+        var server = certain ?? FindPossibleServer(read);
         if (read.Origin != ValueOrigin.Application || server is null)
         {
             return null;
@@ -41,13 +48,18 @@ internal sealed class ForeignServerRules(
             // An allowed key does not excuse another key, which may name another database on the same server.
             if (!FindValues(address, product.DefaultPort).Exists(value => value.Origin == ValueOrigin.AllowedAddress))
             {
-                return new ForeignUse($"The application reads {read.Key}, which leads to {product.ProductName} at {address}, "
-                    + $"and not to a server of {fixture}. {DescribeReplacement(server, read)}");
+                var leads = certain is null ? "may lead" : "leads";
+                var message = $"The application reads {read.Key}, which {leads} to {product.ProductName} at {address}, "
+                    + $"and not to a server of {fixture}. {DescribeReplacement(server, read)}";
+                return new ForeignUse(message) { IsSuspicion = certain is null };
             }
         }
 
         return null;
     }
+
+    /// <summary>Returns the code that gives a value the address of the fixture's server of the same product; null without one.</summary>
+    public string? WriteSettings(ConfiguredValue value) => (FindServer(value) ?? FindPossibleServer(value))?.WriteSettings(value);
 
     public ForeignUse? FindUse(ObservedConnection connection)
     {
@@ -82,7 +94,12 @@ internal sealed class ForeignServerRules(
             return null;
         }
 
-        return connection.IsOfTest ? JudgeTestCode(server, address) : DescribeConnection(server, address, values);
+        if (connection.IsOfTest)
+        {
+            return JudgeTestCode(server, address);
+        }
+
+        return DescribeConnection(server, address, values) with { OpenFor = server };
     }
 
     private static Topology? FindTopology(HostAndPort address) => address.IsLoopback ? TopologyPorts.Find(address.Port!.Value) : null;
@@ -112,6 +129,13 @@ internal sealed class ForeignServerRules(
         return NamesProduct(value, server) || NamesServer(value, server);
     }
 
+    private FixtureServer? FindServer(ConfiguredValue value) =>
+        servers.Where(server => value.Value.BelongsTo(server.Product!) || IsAddressUnderProductName(value, server))
+            .MaxBy(server => NamesServer(value, server));
+
+    private FixtureServer? FindPossibleServer(ConfiguredValue value) =>
+        servers.Where(server => value.Value.MayBelongTo(server.Product!)).MaxBy(server => NamesServer(value, server));
+
     private bool IsOwn(HostAndPort address) => topology.Instances.Any(instance => FixtureServer.IsAt(instance, address));
 
     private List<ConfiguredValue> FindValues(HostAndPort address, int? defaultPort)
@@ -120,8 +144,8 @@ internal sealed class ForeignServerRules(
         return [.. listValues().Where(value => value.LeadsTo(address, MayOmitPort(value) ? defaultPort : null))];
 
         // Without a port, a value such as http://localhost does not lead to this product.
-        bool MayOmitPort(ConfiguredValue value) =>
-            servers.Exists(server => server.Product!.DefaultPort == defaultPort && Identifies(value, server));
+        bool MayOmitPort(ConfiguredValue value) => servers.Exists(server =>
+            server.Product!.DefaultPort == defaultPort && (Identifies(value, server) || value.Value.MayBelongTo(server.Product)));
     }
 
     private ForeignUse? JudgeOtherTopology(Topology other, HostAndPort address)

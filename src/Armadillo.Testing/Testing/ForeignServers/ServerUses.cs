@@ -8,14 +8,33 @@ internal sealed class ServerUses
     private readonly ConcurrentDictionary<(Type Application, string Server), string> _fixtureNames = [];
     private readonly ConcurrentDictionary<(Type Application, string Server), bool> _used = [];
 
+    /// <summary>For each pooler, the warning about it; null once a client has used it.</summary>
+    private readonly ConcurrentDictionary<(Type Application, string Server), string?> _poolerWarnings = [];
+
     public void NoteOffered(Type application, string server, string fixture) => _fixtureNames.TryAdd((application, server), fixture);
 
     public void NoteUsed(Type application, string server) => _used[(application, server)] = true;
 
     public bool WasUsed(Type application, string server) => _used.ContainsKey((application, server));
 
+    public void NotePooler(Type application, FixtureServer server, string fixture)
+    {
+        if (server.MayHaveUsedPooler)
+        {
+            _poolerWarnings[(application, server.Name)] = null;
+            return;
+        }
+
+        _poolerWarnings.TryAdd(
+            (application, server.Name),
+            $"[{fixture}] warning: nothing has used {server.PoolerName} in this run, because the application connects directly to "
+            + $"{server.Name}. To test it behind the pooler, add this to the constructor of {fixture}: "
+            + $"Settings[\"ConnectionStrings:{server.Name}\"] = \"{{{server.PoolerName}:connectionString}}\";");
+    }
+
     public List<string> DescribeUnused() =>
     [
+        .. _poolerWarnings.Where(pooler => _used.ContainsKey(pooler.Key)).Select(pooler => pooler.Value).OfType<string>().Order(),
         .. from offer in _fixtureNames
            where !_used.ContainsKey(offer.Key)
            let server = offer.Key.Server

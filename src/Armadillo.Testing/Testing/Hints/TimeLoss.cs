@@ -51,11 +51,17 @@ internal sealed record TimeLoss(string Cause, string? Remedy)
     /// <summary>Whether no test causes it on purpose, so that it is worth a line however few of the resets it affects.</summary>
     public bool IsAlwaysAvoidable { get; init; }
 
+    /// <summary>Whether the cause is one change of a schema. The summary adds up all of those that have the same remedy.</summary>
+    public bool IsSchemaChange { get; init; }
+
     public static TimeLoss OfFastPath(string cause) => new(cause, "Set TestsShareData on a fixture whose tests need no reset.");
 
     public static TimeLoss OfSlowPath(string reason) => new(reason, Remedy: null);
 
-    public static TimeLoss OfNewTables(string reason) => new(reason, $"Create the tables that every test needs {CreateEarlier}");
+    public static TimeLoss OfSchemaChange(string reason) => new(reason, Remedy: null) { IsSchemaChange = true };
+
+    public static TimeLoss OfNewTables(string reason) =>
+        new(reason, $"Create the tables that every test needs {CreateEarlier}") { IsSchemaChange = true };
 
     public static TimeLoss OfStartup(string remedy) => new("the schema changed in tests that started an application", remedy);
 

@@ -233,14 +233,27 @@ public sealed class KitBuilder<TServer>
     /// <param name="readAsync">Gets the server, a database, and names in lower case. It returns those that it knows.</param>
     public KitBuilder<TServer> WithFunctionProbe(
         Func<TServer, IEnumerable<Instance>> getInstances,
-        Func<TServer, string, IReadOnlyList<string>, CancellationToken, Task<IReadOnlyDictionary<string, FunctionAccess>>> readAsync)
+        Func<TServer, string, IReadOnlyList<string>, CancellationToken, Task<IReadOnlyDictionary<string, FunctionAccess>>> readAsync) =>
+        WithFunctionProbe(getInstances, readAsync, readBodiesAsync: null);
+
+    /// <summary>Lets a recording also find the tables that a function changes when an insert, update or deletion calls it.</summary>
+    /// <param name="getInstances">Returns the instances to which clients connect.</param>
+    /// <param name="readAsync">Gets the server, a database, and names in lower case. It returns those that it knows.</param>
+    /// <param name="readBodiesAsync">Gets the same, and returns the SQL in the bodies of those functions that have no overload.</param>
+    public KitBuilder<TServer> WithFunctionProbe(
+        Func<TServer, IEnumerable<Instance>> getInstances,
+        Func<TServer, string, IReadOnlyList<string>, CancellationToken, Task<IReadOnlyDictionary<string, FunctionAccess>>> readAsync,
+        Func<TServer, string, IReadOnlyList<string>, CancellationToken, Task<IReadOnlyDictionary<string, string>>>? readBodiesAsync)
     {
         ArgumentNullException.ThrowIfNull(getInstances);
         ArgumentNullException.ThrowIfNull(readAsync);
         _services.AddSingleton(provider => new KitFunctionProbes(() =>
             from server in provider.GetRequiredService<KitServers<TServer>>().All
             from instance in getInstances(server)
-            select new FunctionProbe(instance.Name, (database, names, token) => readAsync(server, database, names, token))));
+            select new FunctionProbe(instance.Name, (database, names, token) => readAsync(server, database, names, token))
+            {
+                ReadBodiesAsync = readBodiesAsync is null ? null : (database, names, token) => readBodiesAsync(server, database, names, token),
+            }));
         return this;
     }
 

@@ -38,6 +38,7 @@ public static class RecordingAssertions
 
     /// <summary>
     /// Fails if the action has left a transaction open, or if a driver's counters show that it has not returned a connection to its pool.
+    /// Warns if the counters cannot show that.
     /// </summary>
     /// <param name="recording">The recording. A selection makes no difference.</param>
     /// <exception cref="RequestAssertionException">Something was still open when the recording ended.</exception>
@@ -57,11 +58,16 @@ public static class RecordingAssertions
                 recording.Describe("The action has left a transaction open:", content.OpenEntries, requests: null));
         }
 
-        if (content.Context.LeakedConnectionCount is > 0 and var count)
+        if (content.Context.LeakedConnections.Count is > 0 and var count)
         {
             var heading = string.Create(
                 CultureInfo.InvariantCulture, $"The action has not returned {count} of its connections to the pool.");
             throw new RequestAssertionException(recording.Describe(heading, content.Entries, requests: null));
+        }
+
+        if (content.Context.LeakedConnections.Doubt is { } doubt)
+        {
+            content.Context.Warnings.AddOncePerRun($"AssertNothingLeftOpen could not check for leaked connections, because {doubt}");
         }
     }
 }

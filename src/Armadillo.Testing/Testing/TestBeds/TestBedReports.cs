@@ -111,10 +111,31 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
 
         var duration = Stopwatch.GetElapsedTime(startTimestamp);
         ciReport?.AddStart(topology.Name, topology.ServerDescription, duration);
-        var reuse = topology.Plan.IsContinued ? "was reused and " : "";
+        var parts = topology.Plan.Spec.Parts.DefaultIfEmpty(topology.Plan.Spec).Select(part => DescribeServer(topology, part)).ToList();
+        var verb = parts.Count > 1 ? "were" : "was";
+        var reuse = topology.Plan.IsContinued ? $"{verb} reused and " : "";
         ConsoleLine.Write(string.Create(
             CultureInfo.InvariantCulture,
-            $"[{topology.Name}] {topology.ServerDescription} {reuse}was ready after {duration.TotalSeconds:0.00} s"));
+            $"[{topology.Name}] {string.Join(", ", parts)} {reuse}{verb} ready after {duration.TotalSeconds:0.00} s"));
+    }
+
+    /// <summary>Names the product of one server of a topology, if its kit knows that.</summary>
+    private static string DescribeServer(Topology topology, TopologySpec part)
+    {
+        var plans = topology.Plan.Instances.Where(plan => part.Instances.Any(instance => instance.Name == plan.Spec.Name)).ToList();
+        var description = part.ServerDescription;
+        if (plans.Find(plan => plan.Product is not null)?.Product is { } product)
+        {
+            return description is null || product.StartsWith(description, StringComparison.Ordinal) ? product : $"{product} ({description})";
+        }
+
+        if (part == topology.Plan.Spec)
+        {
+            return topology.ServerDescription;
+        }
+
+        return description ?? plans.FirstOrDefault()?.Spec.CreateProtocol?.Invoke().Addressing?.ProductName
+            ?? string.Join(", ", part.Instances.Select(instance => instance.Name));
     }
 
     /// <summary>Stops a topology and reports what is kept.</summary>

@@ -20,6 +20,10 @@ internal sealed class TimeSummary
 
     /// <summary>For each test bed: how long at least one test was waiting for it, and the latest cause.</summary>
     private readonly Dictionary<long, (string Fixture, TimeLoss Loss, TimeSpan Time)> _waits = [];
+
+    /// <summary>The first change of a schema for each remedy. It stands for the later ones.</summary>
+    private readonly Dictionary<(string Fixture, string? Remedy), TimeLoss> _firstSchemaChanges = [];
+    private readonly HashSet<(string Fixture, TimeLoss Loss)> _variedCauses = [];
     private TimeSpan _resetTime;
     private TimeSpan _testTime;
 
@@ -57,8 +61,9 @@ internal sealed class TimeSummary
     {
         lock (_lock)
         {
-            _slowResets.Add((fixture, loss, time));
-            AddCost(fixture, loss, time);
+            var kind = loss.IsSchemaChange ? GetFirstOfKind(fixture, loss) : loss;
+            _slowResets.Add((fixture, kind, time));
+            AddCost(fixture, kind, time);
         }
     }
 
@@ -92,7 +97,7 @@ internal sealed class TimeSummary
                 var total = Math.Max(count, _resetCounts.GetValueOrDefault(fixture));
                 if (loss.IsAlwaysAvoidable || (count >= MinSlowResets && count * 3 >= total))
                 {
-                    lines.Add(Format(fixture, $"{count} of {total} resets were slow", time, loss));
+                    lines.Add(Format(fixture, $"{count} of {total} resets were slow", time, Generalize(fixture, loss)));
                     named.Add((fixture, loss));
                 }
             }
@@ -146,8 +151,23 @@ internal sealed class TimeSummary
         return string.Create(
             CultureInfo.InvariantCulture,
             $"[{fixture}] resets took {share:0}% of the run ({_resetTime.TotalSeconds:0.0} s), "
-            + $"{part:0.0} s of that because {loss}");
+            + $"{part:0.0} s of that because {Generalize(fixture, loss)}");
     }
+
+    private TimeLoss GetFirstOfKind(string fixture, TimeLoss loss)
+    {
+        _firstSchemaChanges.TryAdd((fixture, loss.Remedy), loss);
+        var first = _firstSchemaChanges[(fixture, loss.Remedy)];
+        if (first != loss)
+        {
+            _variedCauses.Add((fixture, first));
+        }
+
+        return first;
+    }
+
+    private TimeLoss Generalize(string fixture, TimeLoss loss) =>
+        _variedCauses.Contains((fixture, loss)) ? loss with { Cause = $"{loss.Cause}, or made a similar change" } : loss;
 
     private static IEnumerable<(string Fixture, TimeLoss Loss, int Count, TimeSpan Time)> Add(
         List<(string Fixture, TimeLoss Loss, TimeSpan Time)> entries) =>

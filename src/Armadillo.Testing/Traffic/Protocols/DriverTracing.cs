@@ -40,4 +40,13 @@ public sealed class DriverTracing
     /// <see cref="SourceName"/>. Recordings find leaked connections with it. Default: none.
     /// </summary>
     public IReadOnlyList<string> ConnectionCounters { get; init; } = [];
+
+    /// <summary>The first version of the driver with such a counter, for a warning. Default: all versions have one.</summary>
+    public string? CountersSince { get; init; }
+
+    /// <summary>
+    /// The activity sources of other drivers for the same server. Once an application has connected to a foreign server, their commands
+    /// are refused too. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> OtherSourceNames { get; init; } = [];
 }

@@ -141,6 +141,9 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// <summary>Whether it has SQL of which the text does not show what it does, such as the call of a function.</summary>
     internal bool HasUnknownSql { get; init; }
 
+    /// <summary>Whether it has an insert, update or deletion that calls a function which is not known to be harmless.</summary>
+    internal bool HasCallInWrite { get; init; }
+
     /// <summary>Whether it is known to be a query of the application, although it resembles those of a driver.</summary>
     internal bool IsOfApplication { get; set; }
 

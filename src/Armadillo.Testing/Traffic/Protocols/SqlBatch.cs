@@ -14,6 +14,9 @@ internal sealed class SqlBatch
 
     public bool HasUnknown => UnknownCount > 0;
 
+    /// <inheritdoc cref="ProtocolRequest.HasCallInWrite"/>
+    public bool HasCallInWrite { get; set; }
+
     public bool RollsBack { get; set; }
 
     public bool MayCommit { get; set; }

@@ -146,6 +146,7 @@ public sealed class SqlConversation(SqlDialect dialect)
             HasResponse = false,
             IsDeferred = true,
             HasUnknownSql = _batch.HasUnknown,
+            HasCallInWrite = _batch.HasCallInWrite,
             ReadStatements = ReadLater([last]),
             ReadNewStatements = ReadLater(unflushed),
             ReadEarlierStatements = readEarlier,
@@ -177,6 +178,7 @@ public sealed class SqlConversation(SqlDialect dialect)
             SessionId = SessionId,
             CommitLength = commitLength,
             HasUnknownSql = _batch.HasUnknown,
+            HasCallInWrite = _batch.HasCallInWrite,
             ShortText = _batch.ShortText ?? name,
             TransactionRole = _batch.TransactionRole,
             Footprint = ReadsFootprints ? _batch.Footprint.ToFootprint(_batch.TakesSnapshot) : null,
@@ -332,6 +334,7 @@ public sealed class SqlConversation(SqlDialect dialect)
             Add(statement);
             _history.OnStatement(statement);
             _batch.ReturnsChangedRows |= statement.Operation == StatementOperation.Write && ReturnsChangedRows(tokens);
+            _batch.HasCallInWrite |= statement.Operation == StatementOperation.Write && SqlSummary.HasCall(tokens);
             Append(_pattern, pattern);
         }
 

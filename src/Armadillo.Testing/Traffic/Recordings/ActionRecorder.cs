@@ -22,9 +22,9 @@ internal sealed class ActionRecorder : IDisposable
     private readonly CallSiteTracker _senders;
     private readonly RecordingObserver _observer;
     private readonly LateRequests _lateRequests;
-    private readonly PooledConnections _pools;
+    private readonly ConnectionLeakCheck _connections;
     private HashSet<ObservedRequest> _openRequests = [];
-    private long _leakedConnectionCount;
+    private ConnectionLeaks _leaks = ConnectionLeaks.None;
 
     public ActionRecorder(TopologyLinks links, RecordingScope scope, RecordingSettings settings)
     {
@@ -39,7 +39,7 @@ internal sealed class ActionRecorder : IDisposable
             CountsPipelined = settings.IsDetailed,
         };
         _lateRequests = new LateRequests(links, scope, _observer, settings);
-        _pools = new PooledConnections(scope);
+        _connections = new ConnectionLeakCheck(links, scope, _observer);
         _senders.Listen(scope.Targets);
     }
 
@@ -53,7 +53,7 @@ internal sealed class ActionRecorder : IDisposable
         try
         {
             await PrepareAsync(separatesWorkers ? hosts : []).ConfigureAwait(true);
-            _pools.Start();
+            _connections.Start();
             _links.Invoke(() => _observer.IsRecording = true);
             await _action.RunAsync(action).ConfigureAwait(false);
             _observer.Omissions.WereRequestsStillComing = !await _lateRequests.WaitAsync().ConfigureAwait(false);
@@ -72,7 +72,7 @@ internal sealed class ActionRecorder : IDisposable
     }
 
     /// <summary>Returns the requests without the background work.</summary>
-    public RequestRecording ToRecording(SecretMask secrets, FunctionCatalog functions)
+    public RequestRecording ToRecording(SecretMask secrets, FunctionCatalog functions, RecordingWarnings warnings)
     {
         var context = new RecordingContext
         {
@@ -80,14 +80,15 @@ internal sealed class ActionRecorder : IDisposable
             Omissions = _observer.Omissions,
             Functions = functions,
             OpenRequests = _openRequests,
-            LeakedConnectionCount = _leakedConnectionCount,
+            LeakedConnections = _leaks,
+            Warnings = warnings,
         };
         return RecordingReader.ReadLater(ListAttributedRequests(), Kept, secrets, context);
     }
 
     public void Dispose()
     {
-        _pools.Dispose();
+        _connections.Dispose();
         _senders.Dispose();
     }
 
@@ -157,25 +158,31 @@ internal sealed class ActionRecorder : IDisposable
     {
         var requests = ListAttributedRequests().Where(request => request.Sender.Origin != WorkOrigin.Background)
             .Select(request => request.Observed).ToList();
-        _leakedConnectionCount = long.MaxValue;
-        if (!HasLeak())
+        if (HasLeak())
         {
-            return;
+            await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
+            if (HasLeak() && (hasApplication || ListConnections().Exists(connection => !connection.Target.IsForTests)))
+            {
+                await WaitWhileAsync(HasLeak).ConfigureAwait(false);
+            }
         }
 
-        await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
-        if (HasLeak() && (hasApplication || ListConnections().Exists(connection => !connection.Target.IsForTests)))
+        if (_connections.MayWorkerHoldConnections)
         {
-            await WaitWhileAsync(HasLeak).ConfigureAwait(false);
+            _connections.CountBesideWorkers();
+            await WaitWhileAsync(() => !_connections.HasCountedBesideWorker).ConfigureAwait(false);
+
+            // Another worker may have taken a connection that the action has returned, and is about to use it.
+            await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
+            _connections.HasUsageGrown();
         }
+
+        _leaks = _connections.Decide();
 
         bool HasLeak()
         {
             _openRequests = _links.Invoke(() => OpenTransactions.Find(requests, _observer.NearbyTransactionRequests)) ?? [];
-
-            // The counters do not say who holds a connection.
-            _leakedConnectionCount = _observer.HasSeenWorker ? 0 : Math.Min(_leakedConnectionCount, _pools.CountAdded());
-            return _openRequests.Count > 0 || _leakedConnectionCount > 0;
+            return _connections.HasUsageGrown() || _openRequests.Count > 0;
         }
     }
 

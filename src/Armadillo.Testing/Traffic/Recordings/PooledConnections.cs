@@ -1,11 +1,15 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics.Metrics;
-using System.Globalization;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Recordings;
+
+/// <summary>The numbers of connections that are in use.</summary>
+/// <param name="Recorded">In the pools for the recorded servers.</param>
+/// <param name="Unidentified">In the pools whose names do not show whether their connections are recorded.</param>
+internal readonly record struct PoolUsage(long Recorded, long Unidentified);
 
 /// <summary>
 /// Follows how many connections to the recorded servers are in use, by the counters of their drivers. See
@@ -15,13 +19,15 @@ internal sealed class PooledConnections : IDisposable
 {
     private const string Purpose = "count the connections of a pool";
 
+    private readonly Lock _reading = new();
     private readonly MeterListener _listener = new();
     private readonly RecordingScope _scope;
+    private readonly ConcurrentDictionary<string, bool> _countingDrivers = [];
 
-    /// <summary>Some drivers report each change, and others the total when they are asked. Both are by the name of the pool.</summary>
-    private readonly ConcurrentDictionary<string, long> _changes = [];
-    private readonly ConcurrentDictionary<string, long> _totals = [];
-    private long? _initialCount;
+    /// <summary>Some drivers report each change, and others the total when they are asked.</summary>
+    private readonly ConcurrentDictionary<Pool, long> _changes = [];
+    private readonly ConcurrentDictionary<Pool, long> _totals = [];
+    private readonly ConcurrentDictionary<Pool, PoolKind> _kinds = [];
 
     public PooledConnections(RecordingScope scope)
     {
@@ -31,6 +37,7 @@ internal sealed class PooledConnections : IDisposable
         {
             if (drivers.Exists(driver => driver.SourceName == instrument.Meter.Name && driver.ConnectionCounters.Contains(instrument.Name)))
             {
+                _countingDrivers[instrument.Meter.Name] = true;
                 listener.EnableMeasurementEvents(instrument);
             }
         };
@@ -38,61 +45,94 @@ internal sealed class PooledConnections : IDisposable
         _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Add(instrument, value, tags));
     }
 
-    public void Start()
+    private enum PoolKind
     {
-        _listener.Start();
-        _initialCount = CountUsed();
+        Recorded,
+        Unidentified,
+        Unrelated,
     }
 
-    /// <summary>Returns how many more connections are in use than at the start.</summary>
-    public long CountAdded() => Math.Max(0, (CountUsed() - _initialCount) ?? 0);
+    public void Start() => _listener.Start();
+
+    /// <summary>Returns whether the loaded version of a driver has a counter.</summary>
+    public bool HasCounter(DriverTracing driver) => _countingDrivers.ContainsKey(driver.SourceName);
+
+    /// <summary>Returns whether a driver has reported a pool that may be for the recorded servers.</summary>
+    public bool HasReported(DriverTracing driver) =>
+        _kinds.Any(pool => pool.Key.Driver == driver.SourceName && pool.Value != PoolKind.Unrelated);
+
+    /// <returns>Null if a counter has thrown.</returns>
+    public PoolUsage? Read()
+    {
+        lock (_reading)
+        {
+            _totals.Clear();
+            if (!HookBoundary.Run(Purpose, _listener.RecordObservableInstruments))
+            {
+                return null;
+            }
+
+            var counts = _totals.Concat(_changes).ToLookup(pool => _kinds.GetOrAdd(pool.Key, Classify), pool => pool.Value);
+            return new PoolUsage(counts[PoolKind.Recorded].Sum(), counts[PoolKind.Unidentified].Sum());
+        }
+    }
 
     public void Dispose() => _listener.Dispose();
 
-    private long? CountUsed()
-    {
-        _totals.Clear();
-        if (!HookBoundary.Run(Purpose, _listener.RecordObservableInstruments))
-        {
-            return null;
-        }
-
-        return _totals.Concat(_changes).Where(pool => pool.Value != 0 && IsRecorded(pool.Key)).Sum(pool => pool.Value);
-    }
-
     private void Add(Instrument instrument, long value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        string? pool = null;
+        string? name = null;
         var isUsed = false;
         foreach (var tag in tags)
         {
             isUsed |= tag is { Key: "state" or "db.client.connection.state", Value: "used" };
             if (tag.Key is "pool.name" or "db.client.connection.pool.name")
             {
-                pool = tag.Value as string;
+                name = tag.Value as string;
             }
         }
 
-        if (isUsed && pool is not null)
+        if (isUsed)
         {
+            var pool = new Pool(instrument.Meter.Name, name ?? "");
             (instrument.IsObservable ? _totals : _changes).AddOrUpdate(pool, value, (_, sum) => sum + value);
         }
     }
 
     /// <summary>The name of a pool is its connection string, unless the application has chosen one, which proves nothing.</summary>
-    private bool IsRecorded(string pool)
+    private PoolKind Classify(Pool pool)
     {
+        var keywords = new DbConnectionStringBuilder();
         try
         {
-            var keywords = new DbConnectionStringBuilder { ConnectionString = pool };
-            return _scope.Targets.Any(target => Has("Port", target.Port.ToString(CultureInfo.InvariantCulture)))
-                && (_scope.Database is null || Has("Database", _scope.Database));
-
-            bool Has(string keyword, string wanted) => keywords.TryGetValue(keyword, out var value) && wanted == value as string;
+            keywords.ConnectionString = pool.Name;
         }
         catch (ArgumentException)
         {
-            return false;
+            return PoolKind.Unidentified;
         }
+
+        var database = keywords.TryGetValue("Database", out var named) ? named as string : null;
+        if (_scope.Database is not null && database is not null && database != _scope.Database)
+        {
+            return PoolKind.Unrelated;
+        }
+
+        if (!keywords.TryGetValue("Port", out var text) || !int.TryParse(text as string, out var port))
+        {
+            return PoolKind.Unidentified;
+        }
+
+        var isRecorded = _scope.Targets.Any(target => target.Port == port);
+        if (!isRecorded && !_scope.RelatedPorts.Contains(port))
+        {
+            return PoolKind.Unrelated;
+        }
+
+        // Behind a connection pooler, the recording does not see the requests of a worker.
+        var seesCallers = isRecorded || !_scope.HasApplication;
+        return seesCallers && (_scope.Database is null || database is not null) ? PoolKind.Recorded : PoolKind.Unidentified;
     }
+
+    private readonly record struct Pool(string Driver, string Name);
 }

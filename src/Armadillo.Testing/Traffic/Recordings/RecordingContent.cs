@@ -17,17 +17,23 @@ internal sealed record RecordingContent(
 }
 
 /// <summary>Prints each warning of one recording once.</summary>
-internal sealed class RecordingWarnings
+/// <param name="warnOnce">Prints a line unless the test run has printed it; null outside a run.</param>
+internal sealed class RecordingWarnings(Action<string>? warnOnce)
 {
     private readonly ConcurrentDictionary<string, bool> _printed = [];
 
     public ICollection<string> Printed => _printed.Keys;
 
-    public void Add(string text)
+    public void Add(string text) => Add(text, ConsoleLine.WriteAlways);
+
+    /// <summary>Adds a warning about something that many tests have in common, such as their driver.</summary>
+    public void AddOncePerRun(string text) => Add(text, warnOnce ?? ConsoleLine.WriteAlways);
+
+    private void Add(string text, Action<string> print)
     {
         if (_printed.TryAdd(text, true))
         {
-            ConsoleLine.WriteAlways($"[armadillo] warning: {text}");
+            print($"[armadillo] warning: {text}");
         }
     }
 }

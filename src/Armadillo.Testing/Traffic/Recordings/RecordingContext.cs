@@ -15,12 +15,12 @@ internal sealed class RecordingContext
 
     public Omissions Omissions { get; init; } = new();
 
-    public RecordingWarnings Warnings { get; } = new();
+    public RecordingWarnings Warnings { get; init; } = new(warnOnce: null);
 
     public FunctionCatalog Functions { get; init; } = new();
 
     /// <summary>The requests of the transactions that the action has left open; null without an action.</summary>
     public IReadOnlySet<ObservedRequest>? OpenRequests { get; init; }
 
-    public long LeakedConnectionCount { get; init; }
+    public ConnectionLeaks LeakedConnections { get; init; } = ConnectionLeaks.None;
 }

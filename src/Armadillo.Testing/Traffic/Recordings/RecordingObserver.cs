@@ -26,8 +26,7 @@ internal sealed class RecordingObserver(RecordingScope scope, CallSiteTracker se
     /// <summary>The number of requests so far whose callers need not have waited for a response.</summary>
     public int QueueableCount { get; private set; }
 
-    /// <summary>Whether a worker has sent anything, including what concerns only its connection.</summary>
-    public bool HasSeenWorker { get; private set; }
+    public ConnectionUsers Users { get; } = new();
 
     public Omissions Omissions { get; } = new();
 
@@ -59,7 +58,11 @@ internal sealed class RecordingObserver(RecordingScope scope, CallSiteTracker se
         var sender = senders.Claim(exchange);
         var request = new KeptRequest(observed, sender) { IsTraced = sender.Origin != WorkOrigin.Unknown };
         var isInScope = HasDatabase(observed.Database) || observed.Request.FurtherDatabases.Any(HasDatabase);
-        HasSeenWorker |= isInScope && sender.Origin == WorkOrigin.Background;
+        if (isInScope)
+        {
+            Users.Note(connection, sender.Origin, IsRecording);
+        }
+
         if (!isInScope && IsRecording && sender.Origin != WorkOrigin.Background)
         {
             // An HTTP request may be one to the application of a parallel test.

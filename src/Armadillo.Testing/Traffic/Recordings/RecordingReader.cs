@@ -158,6 +158,8 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
             TransactionEntries = siblings ?? (IReadOnlyList<SentRequest>)[],
             Duration = isAnswered ? Stopwatch.GetElapsedTime(observed.ArrivalTimestamp, outcome.Answered.ResponseTimestamp) : null,
             Site = sender.Site,
+            Calls = CallsInWrite.Find(observed, statement, context.Functions),
+            CteRowCount = WritingCtes.Judge(statement),
             CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction,
             IsOpaque = access is FunctionAccess.Read or FunctionAccess.Write
                 || readOnly is { Operation: StatementOperation.Unknown, Routine: not null, Tables: [] },

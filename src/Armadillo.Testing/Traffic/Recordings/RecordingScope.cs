@@ -16,6 +16,12 @@ internal sealed record RecordingScope(IReadOnlyList<LinkTarget> Targets, string?
     /// <summary>The names of the servers to which other servers may connect, as replicas and connection poolers do.</summary>
     public required IReadOnlySet<string> ServersWithPeers { get; init; }
 
+    /// <summary>The ports of the links to the other servers that may stand for a recorded one, such as its connection pooler.</summary>
+    public required IReadOnlySet<int> RelatedPorts { get; init; }
+
+    /// <summary>Whether an application runs in the test process.</summary>
+    public required bool HasApplication { get; init; }
+
     /// <summary>
     /// Returns whether a connection only serves another server. What a connection pooler forwards counts unless the pooler is recorded too.
     /// </summary>

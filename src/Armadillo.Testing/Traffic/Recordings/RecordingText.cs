@@ -39,7 +39,7 @@ internal static class RecordingText
             lines.Add(string.Create(CultureInfo.InvariantCulture, $"  and {groups.Count - MaxGroups} more"));
         }
 
-        if (requests is not null && content.Entries.Find(entry => entry.IsOpaque && !entry.IsSelectedBy(requests)) is { } opaque)
+        if (requests is not null && content.Entries.Find(entry => MayHideTables(entry) && !entry.IsSelectedBy(requests)) is { } opaque)
         {
             lines.Add($"Only the server knows what a statement such as '{opaque.Shape.Outline}' reads and writes. "
                 + "To leave it out, call Except(Requests.Containing(…)) first.");
@@ -48,6 +48,8 @@ internal static class RecordingText
         AddUnknownCallers(lines, content);
         return string.Join('\n', lines);
     }
+
+    private static bool MayHideTables(SentRequest entry) => entry.IsOpaque || entry.Calls is not null;
 
     private static void AddUnknownCallers(List<string> lines, RecordingContent content)
     {

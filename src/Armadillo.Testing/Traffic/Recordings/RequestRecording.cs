@@ -43,6 +43,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
         CheckDoubts();
         ThrowIfUndecidable(requests);
         WarnIfMisspelled(requests);
+        WarnOfCalls(requests);
         var selected = Entries.FindAll(entry => entry.IsSelectedBy(requests));
         if (selected.Count == 0 && Entries.FindAll(entry => entry.MightBeSelectedBy(requests)) is [_, ..] opaque)
         {
@@ -107,6 +108,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
 
         ThrowIfUndecidable(requests);
         WarnIfMisspelled(requests);
+        WarnOfCalls(requests);
         return Entries.FindAll(entry => entry.MightBeSelectedBy(requests));
     }
 
@@ -141,6 +143,16 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
         if (FindSimilarTable(requests) is { } similar)
         {
             ConsoleLine.WriteAlways($"[armadillo] warning: a recording has no {requests}, but has the similar name {similar}");
+        }
+    }
+
+    /// <summary>No failure, because a function is volatile unless it says otherwise, and most of those in a write use no table.</summary>
+    private void WarnOfCalls(Requests requests)
+    {
+        if (Entries.Find(entry => entry.HasCallThatMayMatch(requests) && !entry.MightBeSelectedBy(requests)) is { Calls: { } calls } caller)
+        {
+            Content.Context.Warnings.AddOncePerRun($"'{caller.Shape.Outline}' calls {calls.Name}(), and a recording does not show which "
+                + $"tables that function uses. If it is harmless, call Except(Requests.Containing(\"{calls.Name}\")) first.");
         }
     }
 

@@ -61,6 +61,13 @@ public sealed class SentRequest
     {
         get
         {
+            if (CteRowCount != CteRowCount.Right && Outcome.RowCount is not null)
+            {
+                Context.Warnings.AddOncePerRun($"The server counts only the outer part of '{Shape.Outline}', so RowCount does not show what "
+                    + "its WITH clause has changed. Check the rows of that table instead.");
+                return CteRowCount == CteRowCount.Doubtful ? Outcome.RowCount : null;
+            }
+
             var count = Outcome.IsRowCountMisleading ? ShownOutcome.RowCount : Outcome.RowCount ?? PageRowCount;
             if (Outcome.IsRowCountMisleading || (count is null && MayHaveUncountedRows))
             {
@@ -105,6 +112,11 @@ public sealed class SentRequest
     /// <summary>Whether only the server knows what it reads and writes, as for a procedure.</summary>
     internal bool IsOpaque { get; init; }
 
+    /// <summary>Null unless it is a write that calls a function which may use other tables.</summary>
+    internal CallsInWrite? Calls { get; init; }
+
+    internal CteRowCount CteRowCount { get; init; }
+
     /// <summary>The entries of its transaction, including itself.</summary>
     internal IReadOnlyList<SentRequest> TransactionEntries { get; init; } = [];
 
@@ -132,8 +144,16 @@ public sealed class SentRequest
     internal bool IsSelectedBy(Requests requests) => Matches(requests.Selects)
         && requests.TransactionConditions.All(condition => TransactionEntries.Any(entry => entry.IsSelectedBy(condition)));
 
-    internal bool MightBeSelectedBy(Requests requests) => Matches(IsOpaque ? requests.MightSelectOpaque : requests.Selects)
+    internal bool MightBeSelectedBy(Requests requests) =>
+        (Matches(IsOpaque ? requests.MightSelectOpaque : requests.Selects) || CallsWriteSelectedBy(requests))
         && requests.TransactionConditions.All(condition => TransactionEntries.Any(entry => entry.MightBeSelectedBy(condition)));
+
+    /// <summary>Returns whether its functions could do what is selected, for all that the server says about them.</summary>
+    internal bool HasCallThatMayMatch(Requests requests) => Calls is { } calls
+        && Matches((request, statement) => requests.MightSelectOpaque(request, statement with { IsReadOnly = !calls.MayWrite }));
+
+    private bool CallsWriteSelectedBy(Requests requests) =>
+        HasCallThatMayMatch(requests) && Matches((request, _) => Calls!.Writes.Any(write => requests.Selects(request, write)));
 
     private bool Matches(Func<ProtocolRequest, RequestStatement, bool> matches)
     {

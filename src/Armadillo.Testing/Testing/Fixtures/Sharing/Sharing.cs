@@ -102,7 +102,7 @@ internal sealed record Sharing(SharingMode Mode, string Reason)
             return new(SharingMode.Shared, "the fixture does not belong to one class");
         }
 
-        return new(SharingMode.Pooled, "each class has an equal fixture");
+        return new(SharingMode.Pooled, "the fixture belongs to a class or a collection, and a pool is configured");
     }
 
     /// <summary>The next fixture may get the servers only if they hold nothing but the data of the same baseline application.</summary>

@@ -254,7 +254,11 @@ internal sealed class SetUpData(BaselineStore store)
         CountTime(testBed, report, Stopwatch.GetElapsedTime(begin));
         var reset = occasion is null ? "the reset between two classes" : $"the reset after {occasion}";
         report.Disconnections.ForEach(action => testBed.Disconnections.Add($"{reset} {action}"));
-        AddNotes(report.Lines.ConvertAll(line => $"cleaned up after {occasion ?? "the set-up of another class"}: {line}"));
+
+        // Kits word their notes for the usual case, the reset after a test.
+        var author = occasion is null ? "the set-up " : "it ";
+        var notes = report.Lines.Select(line => line.Replace("the test ", author, StringComparison.Ordinal));
+        AddNotes([.. notes.Select(line => $"cleaned up after {occasion ?? "the set-up of another class"}: {line}")]);
         if (report.FreshTopologyReason is { } reason)
         {
             testBed.RequestReplacement($"in {reset}: {reason}");

@@ -113,7 +113,9 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
     {
         if (report.SchemaChange != SchemaChange.NewTables)
         {
-            return TimeLoss.OfSlowPath(report.SlowReason!);
+            return report.SchemaChange == SchemaChange.None
+                ? TimeLoss.OfSlowPath(report.SlowReason!)
+                : TimeLoss.OfSchemaChange(report.SlowReason!);
         }
 
         if (report.HasTestStartedApplication && baseline.Startup.Remedy is { } remedy)

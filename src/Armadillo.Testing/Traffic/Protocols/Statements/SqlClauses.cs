@@ -3,6 +3,9 @@ namespace Armadillo.Testing.Protocols;
 /// <summary>Cuts the terms of a statement into clauses and lists.</summary>
 internal static class SqlClauses
 {
+    /// <summary>Each item takes a pass over its terms.</summary>
+    private const int MaxNestedItems = 200;
+
     /// <summary>Returns the terms from a position to the end of its subquery, or to one of some words.</summary>
     public static List<SqlTerm> ReadUntil(List<SqlTerm> terms, int start, params string[] ends)
     {
@@ -41,6 +44,27 @@ internal static class SqlClauses
         }
 
         return parts;
+    }
+
+    /// <summary>Returns the table that an item of a list begins with, or those that begin the items of a join in parentheses.</summary>
+    public static List<SqlTerm> ListFirstTables(List<SqlTerm> item)
+    {
+        var tables = new List<SqlTerm>();
+        var pending = new Stack<List<SqlTerm>>([item]);
+        for (var count = 0; count < MaxNestedItems && pending.TryPop(out var next); count++)
+        {
+            if (next is not [{ Word: "(" }, var first, ..])
+            {
+                tables.AddRange(FindTable(next) is { } table ? [table] : []);
+            }
+            else if (!first.IsAny("SELECT", "WITH", "VALUES"))
+            {
+                var inner = ReadUntil(next, 1, "UNION", "EXCEPT", "INTERSECT", "ORDER", "LIMIT");
+                Enumerable.Reverse(SplitAt(inner, ",")).ToList().ForEach(pending.Push);
+            }
+        }
+
+        return tables;
     }
 
     /// <summary>Returns the table that an item of a list begins with, without its schema; null for a subquery or a function.</summary>

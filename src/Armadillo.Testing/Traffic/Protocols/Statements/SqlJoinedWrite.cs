@@ -9,6 +9,9 @@ internal sealed record SqlJoinedWrite(List<string> Written, List<string> Read, i
     private static readonly string[] _modifiers = ["ONLY", "IGNORE", "LOW_PRIORITY", "QUICK"];
     private static readonly string[] _ends = ["WHERE", "ORDER", "LIMIT", "RETURNING"];
 
+    private static readonly string[] _wordsAfterTable =
+        ["ON", "USING", "JOIN", "STRAIGHT_JOIN", "INNER", "LEFT", "RIGHT", "CROSS", "NATURAL", "USE", "FORCE", "IGNORE", "PARTITION"];
+
     /// <summary>Returns null for a statement that has its only target after its verb.</summary>
     /// <param name="terms">The statement.</param>
     /// <param name="verb">The position of the word that begins the change.</param>
@@ -69,11 +72,10 @@ internal sealed record SqlJoinedWrite(List<string> Written, List<string> Read, i
         var sources = new List<Source>();
         foreach (var item in SqlClauses.SplitAt(join, ",", "JOIN", "STRAIGHT_JOIN"))
         {
-            if (SqlClauses.FindTable(item) is { } table)
+            foreach (var table in SqlClauses.ListFirstTables(item))
             {
                 var next = item.Skip(item.IndexOf(table) + 1).FirstOrDefault(term => !term.Is("AS"));
-                var hasAlias = next is { IsName: true }
-                    && !next.IsAny("ON", "USING", "INNER", "LEFT", "RIGHT", "CROSS", "NATURAL", "USE", "FORCE", "IGNORE", "PARTITION");
+                var hasAlias = next is { IsName: true } && !next.IsAny(_wordsAfterTable);
                 sources.Add(new Source(table.Name, hasAlias ? next!.Name : table.Name));
             }
         }

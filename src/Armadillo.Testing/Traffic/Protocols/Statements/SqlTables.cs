@@ -110,7 +110,7 @@ internal sealed class SqlTables
                     yield return index;
                 }
             }
-            else if (_writes.ContainsKey(index) || (index == 0 && term.Is("TABLE")))
+            else if (_writes.ContainsKey(index) || IsStraightJoin(index) || (index == 0 && term.Is("TABLE")))
             {
                 yield return index;
             }
@@ -196,8 +196,19 @@ internal sealed class SqlTables
     {
         // The list after FROM also has the tables that follow a join, after a comma.
         var items = SplitAt(ReadUntil(start + 1, _tableListEnds), ",");
-        return items.Take(Is(start, "JOIN") ? 1 : items.Count).Select(FindTable).OfType<SqlTerm>().Select(table => table.Name);
+        if (Is(start, "USING") && items[0] is [{ Word: "(" }, ..] && !ReadUntil(start + 2).Exists(term => term.Is("JOIN")))
+        {
+            // These are the columns of a join.
+            items[0] = [];
+        }
+
+        return items.Take(Is(start, "JOIN", "STRAIGHT_JOIN") ? 1 : items.Count).SelectMany(ListFirstTables).Select(table => table.Name);
     }
+
+    /// <summary>After SELECT, the same word is a modifier.</summary>
+    private bool IsStraightJoin(int index) =>
+        Is(index, "STRAIGHT_JOIN") && !Is(index - 1, "SELECT", "ALL", "DISTINCT", "DISTINCTROW", "HIGH_PRIORITY")
+        && !(_terms.ElementAtOrDefault(index - 1)?.Word.StartsWith("SQL_", StringComparison.OrdinalIgnoreCase) ?? true);
 
     private bool Is(int index, params ReadOnlySpan<string> words) => index >= 0 && index < _terms.Count && _terms[index].IsAny(words);
 

@@ -1,0 +1,130 @@
+using Armadillo.Testing.Links;
+
+namespace Armadillo.Testing.Recordings;
+
+/// <summary>What is known about the connections that an action has not returned to their pool.</summary>
+/// <param name="Count">The number of leaks that are proven.</param>
+/// <param name="Doubt">Why there may be others, and the remedy; null if there are none.</param>
+internal sealed record ConnectionLeaks(long Count, string? Doubt = null)
+{
+    public static ConnectionLeaks None { get; } = new(0);
+}
+
+/// <summary>Compares the counters of the drivers before and after one action with the connections on the links.</summary>
+internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope scope, RecordingObserver observer) : IDisposable
+{
+    private readonly PooledConnections _pools = new(scope);
+    private HashSet<ConnectionTap> _earlierConnections = [];
+    private int _initialBusyCount;
+    private PoolUsage? _initial;
+
+    /// <summary>The least usage since the end of the action. A leak lasts, unlike the work of a poller.</summary>
+    private PoolUsage? _least;
+
+    /// <summary>The most connections that were in use while a worker was sending a request; null until one has done so.</summary>
+    private long? _usedBesideWorker;
+
+    /// <summary>Whether more connections are in use than before, and a worker may hold them.</summary>
+    public bool MayWorkerHoldConnections => observer.Users.HasSeenWorker && _least?.Recorded > _initial?.Recorded;
+
+    public bool HasCountedBesideWorker => links.Invoke(() => _usedBesideWorker is not null);
+
+    public void Start()
+    {
+        _pools.Start();
+        _initialBusyCount = links.Invoke(() =>
+        {
+            _initial = _pools.Read();
+            _earlierConnections = [.. links.Taps.Where(observer.Covers)];
+            return _earlierConnections.Count(IsBusy);
+        });
+    }
+
+    /// <summary>Reads the counters, and returns whether they have stayed above their values from before the action.</summary>
+    public bool HasUsageGrown()
+    {
+        if (_initial is not { } initial || _pools.Read() is not { } now)
+        {
+            return false;
+        }
+
+        var before = _least ?? now;
+        var least = new PoolUsage(Math.Min(before.Recorded, now.Recorded), Math.Min(before.Unidentified, now.Unidentified));
+        _least = least;
+        return least.Recorded > initial.Recorded || least.Unidentified > initial.Unidentified;
+    }
+
+    /// <summary>From now on, reads the counters whenever a worker is known to hold a connection.</summary>
+    public void CountBesideWorkers() => links.Invoke(() => observer.Users.OnWorkerRequest = CountBesideWorker);
+
+    public ConnectionLeaks Decide() => links.Invoke(() => Decide(links.Taps.FindAll(observer.Covers))) ?? ConnectionLeaks.None;
+
+    public void Dispose() => _pools.Dispose();
+
+    private static bool IsBusy(ConnectionTap connection) => connection.Pending is not null || connection.Observation.Transaction is not null;
+
+    private void CountBesideWorker() => _usedBesideWorker = Math.Max(_usedBesideWorker ?? 0, _pools.Read()?.Recorded ?? 0);
+
+    private ConnectionLeaks Decide(List<ConnectionTap> open)
+    {
+        if (_initial is not { } initial || _least is not { } least)
+        {
+            return new ConnectionLeaks(0, "the counters of the driver could not be read.");
+        }
+
+        var users = observer.Users;
+        var added = least.Recorded - initial.Recorded;
+        if (users.HasSeenWorker)
+        {
+            // The counters do not say who holds a connection. Only what exceeds all that the workers can hold is the action's.
+            var most = Math.Max(least.Recorded, _usedBesideWorker ?? 0);
+            added = Math.Min(added, most - initial.Recorded - open.Count(users.MayBeOfWorker));
+        }
+
+        if (added > 0)
+        {
+            return new ConnectionLeaks(added);
+        }
+
+        // A connection that a worker was using at the start hides a leak when it is returned.
+        var lastingAtStart = Math.Max(0, initial.Recorded - _initialBusyCount);
+        if (users.HasSeenWorker && least.Recorded > lastingAtStart)
+        {
+            return new ConnectionLeaks(0, "a connection is still in use, and a background worker may hold it. Turn the worker off for this test.");
+        }
+
+        if (least.Unidentified > 0)
+        {
+            return new ConnectionLeaks(0, "a connection is still in use in a pool whose name does not show a recorded server. "
+                + "Leave out the name of the data source in tests, or call RecordRequestsAsync on the fixture if there is a connection pooler.");
+        }
+
+        return new ConnectionLeaks(0, open.Where(users.MayBeOfAction).Select(ExplainMissingCounter).FirstOrDefault(text => text is not null));
+    }
+
+    /// <returns>Null if the counters cover the connection, or if its product has no pools to check.</returns>
+    private string? ExplainMissingCounter(ConnectionTap connection)
+    {
+        var target = connection.Target;
+        var isOfServer = connection.Caller is { IsInstance: true } caller && scope.Servers.Contains(caller.Name);
+        if (target.Protocol?.Tracing is not { ConnectionCounters.Count: > 0 } driver || isOfServer)
+        {
+            return null;
+        }
+
+        if (!target.IsForTests)
+        {
+            return $"the pool for {target.Server} is in another process. Only transactions were checked.";
+        }
+
+        // A driver that reports only changes says nothing about a connection that the test has opened earlier.
+        var isCountedSilently = _earlierConnections.Contains(connection) && observer.Users.IsTraced(connection) && _pools.HasCounter(driver);
+        if (isCountedSilently || _pools.HasReported(driver))
+        {
+            return null;
+        }
+
+        var remedy = driver.CountersSince is { } version ? $"{driver.SourceName} {version} or later" : driver.SourceName;
+        return $"the client of {target.Server} reports no pool. Use {remedy}, with pooling.";
+    }
+}

@@ -1,0 +1,41 @@
+using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.Recordings;
+using Armadillo.Testing.Recordings.Results;
+using MySqlConnector;
+
+namespace Armadillo.Testing.Kits.Tests;
+
+/// <summary>The tests of the kit itself have the oldest MySqlConnector, which has no counters.</summary>
+[Needs("mariadbd")]
+public sealed class MariaDbLeakTests(TestMariaDb database) : IClassFixture<MariaDbLeakTests.Observed>
+{
+    [Fact]
+    public async Task The_counters_of_the_driver_show_a_leaked_connection()
+    {
+        await using var pooled = new MySqlConnection(database.ConnectionString);
+
+        var returned = await database.RecordRequestsAsync(async () =>
+        {
+            await pooled.OpenAsync();
+            await pooled.CloseAsync();
+        });
+        var leaked = await database.RecordRequestsAsync(pooled.OpenAsync);
+
+        returned.AssertNothingLeftOpen();
+        Assert.Throws<RequestAssertionException>(leaked.AssertNothingLeftOpen);
+    }
+
+    [Fact]
+    public async Task An_open_connection_that_no_counter_covers_gets_a_warning()
+    {
+        await using var unpooled = new MySqlConnection($"{database.ConnectionString};Pooling=false");
+
+        var sent = await database.RecordRequestsAsync(unpooled.OpenAsync);
+        sent.AssertNothingLeftOpen();
+
+        Assert.Contains("Use MySqlConnector 2.3.0 or later", Assert.Single(sent.Content.Context.Warnings.Printed), StringComparison.Ordinal);
+    }
+
+    [ObserveConnections]
+    public sealed class Observed : MariaDbFixture;
+}

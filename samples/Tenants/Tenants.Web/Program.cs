@@ -19,4 +19,16 @@ app.MapGet("/{tenant}/invoices", async (string tenant, BillingContext billing) =
     await billing.Database.ExecuteSqlAsync($"SELECT set_config('app.tenant', {tenant}, true)");
     return await billing.Invoices.OrderBy(invoice => invoice.Id).Select(invoice => invoice.Product).ToListAsync();
 });
+
+// The same query with a bug: this setting lasts for the session, which a connection pooler passes on to other clients.
+app.MapGet("/export", async (string? tenant, BillingContext billing) =>
+{
+    await billing.Database.OpenConnectionAsync();
+    if (tenant is not null)
+    {
+        await billing.Database.ExecuteSqlAsync($"SELECT set_config('app.tenant', {tenant}, false)");
+    }
+
+    return await billing.Invoices.OrderBy(invoice => invoice.Id).Select(invoice => invoice.Product).ToListAsync();
+});
 await app.RunAsync();

@@ -60,11 +60,12 @@ public sealed class LargeScriptTests : IDisposable
         var scan = KnownScans.GetOrScan(() => File.OpenRead(path), SqlDialect.Backticks, placeholder);
 
         var failure = Assert.Throws<InvalidDataException>(() => Check(availableBytes: scan.Length));
-        Check(availableBytes: scan.Length * 100);
 
+        Assert.Null(Check(availableBytes: scan.Length * 100));
+        Assert.Contains("may not fit", Check(availableBytes: scan.Length * 10), StringComparison.Ordinal);
         Assert.Contains(reason, failure.Message, StringComparison.Ordinal);
 
-        void Check(long availableBytes) => UnstreamedRows.ThrowIfTooLarge(() => File.OpenRead(path), scan, placeholder, availableBytes);
+        string? Check(long availableBytes) => UnstreamedRows.Check(() => File.OpenRead(path), scan, placeholder, availableBytes);
     }
 
     [Theory]

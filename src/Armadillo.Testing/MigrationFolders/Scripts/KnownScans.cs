@@ -33,4 +33,8 @@ internal static class KnownScans
 }
 
 /// <summary>The parts of a script that stay in its file, and the length of the whole script in bytes.</summary>
-internal sealed record ScriptScan(IReadOnlyList<Omission> Omissions, long Length);
+internal sealed record ScriptScan(IReadOnlyList<Omission> Omissions, long Length)
+{
+    /// <summary>Whether the console has shown that the rest may not fit into memory.</summary>
+    public bool HasWarned { get; set; }
+}

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.MigrationFolders.Scripts;
@@ -37,7 +38,7 @@ public sealed class ScriptFile
     /// <summary>Reads the bytes of a file as they are stored.</summary>
     /// <exception cref="InvalidDataException">A statement is longer than 1 GiB. The message begins with the line.</exception>
     public static ScriptFile Read(string path, SqlDialect dialect) =>
-        IsLarge(path) ? Abridge(() => File.OpenRead(path), dialect, placeholder: null) : FromBytes(File.ReadAllBytes(path));
+        IsLarge(path) ? Abridge(path, () => File.OpenRead(path), dialect, placeholder: null) : FromBytes(File.ReadAllBytes(path));
 
     /// <summary>Reads a file without its compression and byte order mark. UTF-16 and UTF-32 become UTF-8.</summary>
     /// <exception cref="InvalidDataException">That fails, or a statement exceeds 1 GiB. The message begins with the line.</exception>
@@ -85,7 +86,7 @@ public sealed class ScriptFile
         {
             if (ScriptBytes.Measure(path) > MaxSmallLength)
             {
-                return Abridge(() => ScriptBytes.Open(path), getDialect(), placeholder);
+                return Abridge(path, () => ScriptBytes.Open(path), getDialect(), placeholder);
             }
         }
         catch (DecoderFallbackException)
@@ -103,10 +104,15 @@ public sealed class ScriptFile
         return RandomAccess.GetLength(file);
     }
 
-    private static ScriptFile Abridge(Func<Stream> open, SqlDialect dialect, Regex? placeholder)
+    private static ScriptFile Abridge(string path, Func<Stream> open, SqlDialect dialect, Regex? placeholder)
     {
         var scan = KnownScans.GetOrScan(open, dialect, placeholder);
-        UnstreamedRows.ThrowIfTooLarge(open, scan, placeholder, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        if (UnstreamedRows.Check(open, scan, placeholder, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) is { } warning && !scan.HasWarned)
+        {
+            scan.HasWarned = true;
+            ConsoleLine.WriteAlways($"[armadillo] warning: {path}: {warning}");
+        }
+
         var omissions = scan.Omissions;
         using var source = open();
         var isVerbatim = source is FileStream { Position: 0 };

@@ -10,25 +10,37 @@ internal static class UnstreamedRows
     /// <summary>A start holds more copies than this of what stays in the text, in bytes and in two-byte characters.</summary>
     private const int MinCopies = 8;
 
+    /// <summary>Copies that are no longer used, and the gaps between them, have exhausted a heap of twenty times the text.</summary>
+    private const int MaxCopies = 32;
+
     private const int SampleLength = 64 * 1024;
 
     /// <param name="open">Opens the script.</param>
     /// <param name="scan">What stays in the file.</param>
     /// <param name="placeholder">Matches at the start of a placeholder; null for none.</param>
     /// <param name="availableBytes">The most memory that the process can have.</param>
+    /// <returns>A warning if the rest may not fit; otherwise null.</returns>
     /// <exception cref="InvalidDataException">The rest cannot fit.</exception>
-    public static void ThrowIfTooLarge(Func<Stream> open, ScriptScan scan, Regex? placeholder, long availableBytes)
+    public static string? Check(Func<Stream> open, ScriptScan scan, Regex? placeholder, long availableBytes)
     {
         var kept = scan.Length - scan.Omissions.Sum(omission => omission.Length);
-        if (kept * MinCopies <= availableBytes && kept <= RowScanner.MaxStatementLength)
+        var isTooLarge = kept * MinCopies > availableBytes || kept > RowScanner.MaxStatementLength;
+        if (!isTooLarge && kept * MaxCopies <= availableBytes)
         {
-            return;
+            return null;
         }
 
-        throw new InvalidDataException(string.Create(
+        var problem = string.Create(
             CultureInfo.InvariantCulture,
-            $"line 1: {kept >> 20} MiB of the file cannot be streamed, because {FindReason(ReadSample(open, scan), placeholder)}. "
-            + $"They do not fit into the {availableBytes >> 20} MiB that this process may use. Split the file, or give the process more memory."));
+            $"{kept >> 20} MiB of the file cannot be streamed, because {FindReason(ReadSample(open, scan), placeholder)}. The start "
+            + $"needs several copies, which {(isTooLarge ? "do" : "may")} not fit into the {availableBytes >> 20} MiB that this process "
+            + $"may use. Split the file, or give the process more memory.");
+        if (isTooLarge)
+        {
+            throw new InvalidDataException($"line 1: {problem}");
+        }
+
+        return problem;
     }
 
     /// <summary>Reads from the middle of the longest stretch without an omission.</summary>

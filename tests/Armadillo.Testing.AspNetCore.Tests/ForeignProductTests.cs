@@ -63,7 +63,7 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(
             () => StartAsync("ConnectionStrings:Replica", "Server=db.invalid;Port=3306;Database=shop", _ => Task.CompletedTask));
 
-        Assert.Matches("""Settings\["ConnectionStrings:Replica"] = "\{My:connectionString}";.*(KeepConnectionString|AllowF)""", failure.Message);
+        Assert.Matches("""Settings\["ConnectionStrings:Replica"] = "\{My:connectionString}";.*on purpose""", failure.Message);
         Assert.DoesNotContain("UseConfiguration", failure.Message, StringComparison.Ordinal);
     }
 

@@ -33,7 +33,7 @@ public sealed class MariaDbLeakTests(TestMariaDb database) : IClassFixture<Maria
         var sent = await database.RecordRequestsAsync(unpooled.OpenAsync);
         sent.AssertNothingLeftOpen();
 
-        Assert.Contains("Use MySqlConnector 2.3.0 or later", Assert.Single(sent.Content.Context.Warnings.Printed), StringComparison.Ordinal);
+        Assert.Contains("MySqlConnector 2.3.0 or later", Assert.Single(sent.Content.Context.Warnings.Printed), StringComparison.Ordinal);
     }
 
     [ObserveConnections]

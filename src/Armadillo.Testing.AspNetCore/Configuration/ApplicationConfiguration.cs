@@ -238,7 +238,8 @@ internal sealed class ApplicationConfiguration
         if (keys.Count > 0)
         {
             var values = keys.Select(key => new ConfiguredValue(key, FindConfigured(configuration, key) ?? "", ValueOrigin.Application));
-            _refusal = _settings.DescribeUnreplaced(keys, [.. values.Select(_watch.WriteSettings)], isCopiedFromFile: keys.Exists(HasSetting));
+            var lines = values.Select(_watch.WriteSettings).ToList();
+            _refusal = _settings.DescribeUnreplaced(keys, lines, isCopiedFromFile: keys.Exists(HasSetting));
         }
 
         ThrowIfRefused();

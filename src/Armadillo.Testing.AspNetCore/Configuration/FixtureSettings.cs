@@ -61,7 +61,8 @@ internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers
     /// <param name="isCopiedFromFile">Whether test code has set one of the keys to the value in the application's own file.</param>
     public string DescribeUnreplaced(IReadOnlyList<string> keys, IReadOnlyList<string?> lines, bool isCopiedFromFile)
     {
-        List<string> sentences = [$"The application's configuration has {string.Join(" and ", keys)}, which {fixtureName} does not replace."];
+        var names = string.Join(" and ", keys);
+        List<string> sentences = [$"The application's configuration has {names}, which {fixtureName} does not replace."];
         if (isCopiedFromFile)
         {
             sentences.Add("Do not pass the application's own settings file to UseConfiguration.");
@@ -75,8 +76,9 @@ internal sealed class FixtureSettings(string fixtureName, WrappedFixture servers
         if (keys.Where((_, index) => lines[index] is null).FirstOrDefault() is { } other)
         {
             var offered = _serverNames.Length == 0 ? "none" : string.Join(", ", _serverNames);
+            var example = _serverNames.FirstOrDefault("NAME");
             sentences.Add($"Its servers with a connection string are: {offered}. Give a server the Name {other[Prefix.Length..]}, "
-                + $"or set Settings[\"{other}\"] = \"{{{_serverNames.FirstOrDefault("NAME")}:connectionString}}\" with the name of its server.");
+                + $"or set Settings[\"{other}\"] = \"{{{example}:connectionString}}\" with the name of its server.");
         }
 
         var calls = keys.Select(key => $"KeepConnectionString(\"{key[Prefix.Length..]}\");");

@@ -310,7 +310,8 @@ internal sealed class DatabaseBaseline(
             {
                 var created = changed.ExceptBy(_capturedRelations.Select(relation => relation.Name), relation => relation.Name);
                 NoteSchemaChange(created.Any(relation => relation.Kind == RelationKind.Table));
-                var gone = _capturedRelations.Select(relation => relation.PlainName).Except(_relations.Select(relation => relation.PlainName));
+                var gone = _capturedRelations.Select(relation => relation.PlainName)
+                    .Except(_relations.Select(relation => relation.PlainName));
                 var objects = await ChangedObjects.DescribeAsync(connection, _horizon, gone, cancellationToken).ConfigureAwait(false);
                 var place = name == server.Queue.MainDatabase.Name ? "" : $" of database {name}";
                 return $"the test changed the schema{place} ({objects ?? $"objects in {changedCatalogs}"})";

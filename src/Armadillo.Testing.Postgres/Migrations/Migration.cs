@@ -130,6 +130,7 @@ public sealed partial class Migration : IEquatable<Migration>
         var scripts = migrations.Where(migration => migration.FolderMigration is not null)
             .Select(migration => migration.ReadScript()).ToList();
         var singlePaths = migrations.Where(migration => migration.FolderMigration is null).Select(migration => migration._path).ToHashSet();
+        var singleTexts = files.Where(file => singlePaths.Contains(file.FilePath)).Select(file => file.Text);
         var texts = files.Select(file => file.Text).Concat(statements).Concat(scripts.Select(script => script.Text)).ToList();
         var steps = migrations.Select(migration => migration.FindStepKey()).ToList();
         if (steps.Contains(null) || texts.Exists(CacheRules.IsUnpredictable) || scripts.Exists(script => script.HasHiddenIncludes))
@@ -143,7 +144,7 @@ public sealed partial class Migration : IEquatable<Migration>
             texts.Exists(CacheRules.HasTimeAsDefault) ? CacheRules.Today : "", .. DescribeRepetitions(paths),
             .. scripts.Select(script => script.Key),
             .. CacheRules.DescribeReading(files.SelectMany(file => file.ReadPieces()).Concat(statements)),
-            .. CacheRules.DescribeMarkers(files.Where(file => singlePaths.Contains(file.FilePath)).Select(file => file.Text).Concat(statements)),
+            .. CacheRules.DescribeMarkers(singleTexts.Concat(statements)),
         ];
     }
 

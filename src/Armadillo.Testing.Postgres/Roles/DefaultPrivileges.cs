@@ -26,7 +26,8 @@ internal static class DefaultPrivileges
     /// </summary>
     private static string BuildQuery(PostgresNames names) => $"""
         WITH objects (name, kind, space, owner, acl) AS (
-                SELECT oid::regclass::text, CASE relkind WHEN 'S' THEN 'S' ELSE 'r' END, relnamespace, relowner, coalesce(relacl, acldefault('r', relowner))
+                SELECT oid::regclass::text, CASE relkind WHEN 'S' THEN 'S' ELSE 'r' END, relnamespace, relowner,
+                    coalesce(relacl, acldefault('r', relowner))
                 FROM pg_class WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND relpersistence <> 't' AND oid >= 16384
                     AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e')
                 UNION ALL SELECT oid::regproc || '()', 'f', pronamespace, proowner, coalesce(proacl, acldefault('f', proowner))

@@ -34,7 +34,8 @@ internal static class PolicyWarnings
         Instance server, PostgresNames names, NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         const string Query = "SELECT EXISTS (TABLE pg_policy), EXISTS (TABLE pg_default_acl)";
-        var found = await connection.QueryAsync(Query, row => (row.GetBoolean(0), row.GetBoolean(1)), cancellationToken).ConfigureAwait(false);
+        var found = await connection.QueryAsync(Query, row => (row.GetBoolean(0), row.GetBoolean(1)), cancellationToken)
+            .ConfigureAwait(false);
         var (hasPolicies, hasDefaultPrivileges) = found[0];
         if (hasDefaultPrivileges)
         {

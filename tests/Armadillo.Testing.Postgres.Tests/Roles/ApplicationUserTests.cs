@@ -115,7 +115,9 @@ public sealed class ApplicationUserTests : ServerTestBase
             catalog.AddRange(new Product(), new Product());
             await catalog.SaveChangesAsync(cancellationToken);
         });
-        var spec = CreateSpec("""CREATE TABLE tags (pairs hstore); CREATE TABLE "Product" ("Id" int); CREATE SEQUENCE blocks INCREMENT 10""");
+        var spec = CreateSpec("""
+            CREATE TABLE tags (pairs hstore); CREATE TABLE "Product" ("Id" int); CREATE SEQUENCE blocks INCREMENT 10
+            """);
 
         await using var server = await StartAsync(spec with { Extensions = ["hstore"], Migrations = [.. spec.Migrations, seed] });
 

@@ -19,7 +19,7 @@ public sealed class QuotedMarkerTests
     [InlineData(false, "CREATE PROCEDURE p() BEGIN ATOMIC SELECT CASE WHEN a THEN 1 END;\n-- migrate:down\nDELETE FROM t; END;")]
     [InlineData(false, "SELECT '\\', E'\\'\n-- Down Migration\nDROP TABLE t;'")]
     [InlineData(true, "# it's a page\nINSERT INTO t VALUES ('it\\'s\n-- migrate:down\n', \"\n-- //@UNDO\n\");")]
-    [InlineData(true, "DELIMITER $$\nCREATE PROCEDURE p() BEGIN IF a THEN SELECT 1; END IF;\n-- migrate:down\nSELECT 2; END$$\nDELIMITER ;")]
+    [InlineData(true, "DELIMITER $$\nCREATE PROCEDURE p() BEGIN IF a THEN DO 1; END IF;\n-- migrate:down\nDO 2; END$$\nDELIMITER ;")]
     [InlineData(true, "CREATE TRIGGER a BEFORE INSERT ON t FOR EACH ROW SET NEW.begin = 1; BEGIN; COMMIT")]
     [InlineData(false, "SET standard_conforming_strings = off; SELECT 'it\\'s'")]
     [InlineData(false, "COPY t FROM stdin;\nrow without an end")]
@@ -57,7 +57,8 @@ public sealed class QuotedMarkerTests
     public void Both_lexers_find_the_same_strings_and_comments(bool hasBackticks)
     {
         var dialect = hasBackticks ? SqlDialect.Backticks : SqlDialect.DollarQuotes;
-        string[] pieces = ["'", "''", "\"", "`", "E'", "$$", "$a$", "$1", "--", "-- ", "#", "/*", "*/", "\n", "\r\n", " ", ";", "a", "é", "7", "'\\"];
+        string[] pieces =
+            ["'", "''", "\"", "`", "E'", "$$", "$a$", "$1", "--", "-- ", "#", "/*", "*/", "\n", "\r\n", " ", ";", "a", "é", "7", "'\\"];
         var random = new Random(152);
         for (var round = 0; round < 5000; round++)
         {

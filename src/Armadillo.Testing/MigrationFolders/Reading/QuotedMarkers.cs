@@ -163,8 +163,8 @@ internal static partial class QuotedMarkers
         private bool EndsLoopOrCondition()
         {
             var start = ScriptText.FindCode(text, _position);
-            return start < text.Length
-                && text[start..SqlLexer.Read(text, start, quoting).End].ToUpperInvariant() is "IF" or "LOOP" or "WHILE" or "REPEAT" or "FOR";
+            var end = start < text.Length ? SqlLexer.Read(text, start, quoting).End : start;
+            return text[start..end].ToUpperInvariant() is "IF" or "LOOP" or "WHILE" or "REPEAT" or "FOR";
         }
 
         private (int Start, int End)? EndStatement()

@@ -99,7 +99,7 @@ public sealed record InstanceSpec
     /// <summary>Creates the protocol of its first port, which sweeps read. Called once per instance. Default: HTTP/1.1.</summary>
     public Func<IWireProtocol>? CreateProtocol { get; init; }
 
-    /// <summary>For kits: returns the product and its version, if only <see cref="PlanContext.Answers"/> show them. Default: none.</summary>
+    /// <summary>For kits: reads the product and its version from <see cref="PlanContext.Answers"/>. Default: none.</summary>
     public Func<PlanContext, string?>? DescribeProduct { get; init; }
 
     /// <summary>

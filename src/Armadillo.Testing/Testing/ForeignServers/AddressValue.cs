@@ -12,6 +12,7 @@ internal sealed partial class AddressValue
         ["Host", "Server", "Data Source", "DataSource", "Address", "HostName", "Addr", "Network Address"];
 
     private static readonly string[] _databaseKeywords = ["Database", "DB", "Initial Catalog"];
+    private static readonly string[] _userKeywords = ["User ID", "User", "UID"];
 
     /// <summary>
     /// The keywords of Microsoft.Data.SqlClient, ODBC and OLE DB that identify them, without spaces. See
@@ -91,7 +92,7 @@ internal sealed partial class AddressValue
         var keywords = _keywords.Keys.Select(keyword => keyword.Replace(" ", "", StringComparison.Ordinal));
         _isForSqlServer = keywords.Intersect(_sqlServerKeywords, StringComparer.OrdinalIgnoreCase).Any()
             || HostAndPort.ParsePort(hosts.Split(',').ElementAtOrDefault(1)) is not null
-            || (_keywords.GetValueOrDefault("User ID") ?? _keywords.GetValueOrDefault("User") ?? _keywords.GetValueOrDefault("UID")) == "sa";
+            || _userKeywords.Any(keyword => _keywords.GetValueOrDefault(keyword) is "sa" or "SA");
     }
 
     private void AddKeywords(IEnumerable<string> pairs)

@@ -252,7 +252,7 @@ public sealed class KitBuilder<TServer>
             from instance in getInstances(server)
             select new FunctionProbe(instance.Name, (database, names, token) => readAsync(server, database, names, token))
             {
-                ReadBodiesAsync = readBodiesAsync is null ? null : (database, names, token) => readBodiesAsync(server, database, names, token),
+                ReadBodiesAsync = readBodiesAsync is null ? null : (name, names, token) => readBodiesAsync(server, name, names, token),
             }));
         return this;
     }

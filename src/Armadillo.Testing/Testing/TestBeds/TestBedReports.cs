@@ -126,7 +126,7 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
         var description = part.ServerDescription;
         if (plans.Find(plan => plan.Product is not null)?.Product is { } product)
         {
-            return description is null || product.StartsWith(description, StringComparison.Ordinal) ? product : $"{product} ({description})";
+            return product.StartsWith(description ?? "", StringComparison.Ordinal) ? product : $"{product} ({description})";
         }
 
         if (part == topology.Plan.Spec)

@@ -61,7 +61,8 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
 
     public void Dispose() => _pools.Dispose();
 
-    private static bool IsBusy(ConnectionTap connection) => connection.Pending is not null || connection.Observation.Transaction is not null;
+    private static bool IsBusy(ConnectionTap connection) =>
+        connection.Pending is not null || connection.Observation.Transaction is not null;
 
     private void CountBesideWorker() => _usedBesideWorker = Math.Max(_usedBesideWorker ?? 0, _pools.Read()?.Recorded ?? 0);
 
@@ -90,16 +91,18 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
         var lastingAtStart = Math.Max(0, initial.Recorded - _initialBusyCount);
         if (users.HasSeenWorker && least.Recorded > lastingAtStart)
         {
-            return new ConnectionLeaks(0, "a connection is still in use, and a background worker may hold it. Turn the worker off for this test.");
+            return new ConnectionLeaks(
+                0, "a connection is still in use, and a background worker may hold it. Turn the worker off for this test.");
         }
 
         if (least.Unidentified > 0)
         {
             return new ConnectionLeaks(0, "a connection is still in use in a pool whose name does not show a recorded server. "
-                + "Leave out the name of the data source in tests, or call RecordRequestsAsync on the fixture if there is a connection pooler.");
+                + "Leave out the name of the data source in tests. Behind a connection pooler, record the fixture.");
         }
 
-        return new ConnectionLeaks(0, open.Where(users.MayBeOfAction).Select(ExplainMissingCounter).FirstOrDefault(text => text is not null));
+        var doubts = open.Where(users.MayBeOfAction).Select(ExplainMissingCounter).OfType<string>();
+        return new ConnectionLeaks(0, doubts.FirstOrDefault());
     }
 
     /// <returns>Null if the counters cover the connection, or if its product has no pools to check.</returns>
@@ -118,8 +121,8 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
         }
 
         // A driver that reports only changes says nothing about a connection that the test has opened earlier.
-        var isCountedSilently = _earlierConnections.Contains(connection) && observer.Users.IsTraced(connection) && _pools.HasCounter(driver);
-        if (isCountedSilently || _pools.HasReported(driver))
+        var isEarlier = _earlierConnections.Contains(connection) && observer.Users.IsTraced(connection);
+        if ((isEarlier && _pools.HasCounter(driver)) || _pools.HasReported(driver))
         {
             return null;
         }

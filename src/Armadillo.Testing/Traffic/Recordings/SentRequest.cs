@@ -63,8 +63,8 @@ public sealed class SentRequest
         {
             if (CteRowCount != CteRowCount.Right && Outcome.RowCount is not null)
             {
-                Context.Warnings.AddOncePerRun($"The server counts only the outer part of '{Shape.Outline}', so RowCount does not show what "
-                    + "its WITH clause has changed. Check the rows of that table instead.");
+                Context.Warnings.AddOncePerRun($"The server counts only the outer part of '{Shape.Outline}', so RowCount does not show "
+                    + "what its WITH clause has changed. Check the rows of that table instead.");
                 return CteRowCount == CteRowCount.Doubtful ? Outcome.RowCount : null;
             }
 

@@ -24,7 +24,8 @@ internal static class WritingCtes
     public static CteRowCount Judge(RequestStatement statement)
     {
         if (statement is not { IsSql: true, Operation: StatementOperation.Unknown, Source: { } source }
-            || SqlTokens.Split(source, statement.Dialect) is not [var tokens] || !tokens[0].Equals("WITH", StringComparison.OrdinalIgnoreCase))
+            || SqlTokens.Split(source, statement.Dialect) is not [var tokens]
+            || !tokens[0].Equals("WITH", StringComparison.OrdinalIgnoreCase))
         {
             return CteRowCount.Right;
         }

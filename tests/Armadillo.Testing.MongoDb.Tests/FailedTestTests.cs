@@ -41,6 +41,33 @@ public sealed class FailedTestTests(SharedSeries<FailedTestTests.Quiet> shared) 
     }
 
     [Fact]
+    public async Task A_write_beside_the_database_of_a_test_gets_one_warning()
+    {
+        // The watch of the shared server may have given its one warning for another test.
+        var server = shared.Tests.Fixture.Server;
+        var watch = new SharedDatabaseWatch(server);
+
+        await shared.Tests.RunFailingAsync<TestMongoDb>(async database =>
+        {
+            using var client = new MongoClient(database.ConnectionString);
+            using var primary = await server.ConnectToPrimaryAsync(CancellationToken.None);
+            var position = (await watch.BeginAsync(CancellationToken.None))!;
+            foreach (var name in (string[])[database.Name, $"{database.Name}_archive", "bookstore", "library"])
+            {
+                using var session = await client.StartSessionAsync();
+                session.StartTransaction();
+                await client.GetDatabase(name).GetCollection<BsonDocument>("books").InsertOneAsync(session, []);
+                await session.CommitTransactionAsync();
+                await watch.EndAsync(primary, position, CancellationToken.None);
+            }
+        });
+
+        var warnings = server.Topology.Events.Events.OfType<Note>().Select(note => note.Text)
+            .Where(text => text.Contains(".books was written", StringComparison.Ordinal)).Distinct();
+        Assert.Contains("the database bookstore", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_failed_test_shows_GUIDs_as_the_application_writes_them_and_no_routine_log()
     {
         var (id, owner) = (Guid.NewGuid(), Guid.NewGuid());

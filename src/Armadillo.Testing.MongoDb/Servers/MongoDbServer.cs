@@ -4,6 +4,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.FailurePoints;
 using Armadillo.Testing.MongoDb.Protocol;
 using Armadillo.Testing.Recordings;
+using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb;
 
@@ -25,16 +26,20 @@ namespace Armadillo.Testing.MongoDb;
 [ExclusiveAccess]
 public sealed class MongoDbServer : IRecordableResource
 {
+    internal const string TestPrefix = "armadillo_test_";
+
     private const int StepDownSeconds = 20;
 
     private static readonly TimeSpan _dropTimeout = TimeSpan.FromSeconds(30);
 
+    private readonly SharedDatabaseWatch _sharedDatabases;
     private int _databaseCount;
 
     internal MongoDbServer(Topology topology, IReadOnlyList<Instance> members, ResetExclusions exclusions, bool keepsHistory)
     {
         (Topology, Members, Exclusions) = (topology, members, exclusions);
         DroppedFiles = new DroppedFiles(members, keepsHistory);
+        _sharedDatabases = new SharedDatabaseWatch(this);
         foreach (var member in members)
         {
             member.FailurePoints.UseServer(new MemberFailurePoints(member));
@@ -95,11 +100,14 @@ public sealed class MongoDbServer : IRecordableResource
         .OpenAsync(await WaitForPrimaryAsync(null, cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
 
     /// <summary>No name is used twice, so a late write of one test cannot reach another.</summary>
-    internal TestMongoDb CreateDatabase()
+    internal TestMongoDb CreateDatabase(BsonValue? oplogPosition = null)
     {
-        var name = string.Create(CultureInfo.InvariantCulture, $"armadillo_test_{Interlocked.Increment(ref _databaseCount)}");
-        return new TestMongoDb(name, MongoUrl.WithDatabase(ConnectionString, name), Members);
+        var name = string.Create(CultureInfo.InvariantCulture, $"{TestPrefix}{Interlocked.Increment(ref _databaseCount)}");
+        return new TestMongoDb(name, MongoUrl.WithDatabase(ConnectionString, name), Members) { OplogPosition = oplogPosition };
     }
+
+    internal async Task<TestMongoDb> CreateDatabaseAsync(CancellationToken cancellationToken) =>
+        CreateDatabase(await _sharedDatabases.BeginAsync(cancellationToken).ConfigureAwait(false));
 
     /// <summary>Repeated, because an election may interrupt it.</summary>
     internal Task DropAsync(TestMongoDb database) => Topology.WaitForAsync(
@@ -109,6 +117,11 @@ public sealed class MongoDbServer : IRecordableResource
             using var primary = await ConnectToPrimaryAsync(token).ConfigureAwait(false);
             await Transactions.AbortAsync(primary, database.Name, token).ConfigureAwait(false);
             await DroppedFiles.DropAsync(primary, database.Name, token).ConfigureAwait(false);
+            if (database.OplogPosition is { } position)
+            {
+                await _sharedDatabases.EndAsync(primary, position, token).ConfigureAwait(false);
+            }
+
             return true;
         },
         timeout: _dropTimeout);

@@ -1,6 +1,7 @@
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Recordings;
+using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb;
 
@@ -28,6 +29,9 @@ public sealed class TestMongoDb : IRecordableResource
     /// run in parallel. The fixture needs <c>[ObserveConnections]</c>.
     /// </summary>
     public FailurePointSet FailurePoints { get; }
+
+    /// <summary>The position of the oplog before the test; null if nothing checks what it writes elsewhere.</summary>
+    internal BsonValue? OplogPosition { get; init; }
 
     IReadOnlyList<Instance> IRecordableResource.RecordedServers => _members;
 

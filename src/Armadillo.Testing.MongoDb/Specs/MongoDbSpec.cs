@@ -108,7 +108,7 @@ public sealed record MongoDbSpec : ITopologySpec
         .WithResourceReader<TestMongoDb>(static (server, database) => new Records.MongoDbRecords(server, database))
         .WithLockProbe(static server => server.Members, static (_, member, id, token) => MongoLocks.IsWaitingAsync(member, id, token))
         .WithTestResource(
-            static (server, _) => Task.FromResult(server.CreateDatabase()), static (server, database) => server.DropAsync(database))
+            static (server, token) => server.CreateDatabaseAsync(token), static (server, database) => server.DropAsync(database))
         .WithBaseline(static server => new MongoDbBaseline(server))
         .WithActivityProbe(
             static server => server.Members.FirstOrDefault(member => member.State == InstanceState.Running) ?? server.Instance,

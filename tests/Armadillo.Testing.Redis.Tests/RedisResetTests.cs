@@ -178,6 +178,12 @@ public sealed class RedisResetTests(ITestOutputHelper output)
         Assert.Equal("", await tests.RunAsync(() => RunAsync(server, "SET text hello")));
 
         Assert.Null(await server.ExecuteAsync("GET", "text"));
+
+        var own = await server.TakeDatabaseAsync(CancellationToken.None);
+        await own.ExecuteAsync("DEBUG", "POPULATE", "3000");
+        await server.ReturnDatabaseAsync(own);
+
+        Assert.Equal("0", await own.ExecuteAsync("DBSIZE"));
     }
 
     /// <summary>In the commands, <c>#</c> stands for a random number.</summary>
@@ -196,7 +202,10 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     }
 
     private sealed class Hardened()
-        : SystemFixture(new RedisSpec { Arguments = ["--rename-command", "FLUSHALL", "", "--rename-command", "CONFIG", ""] });
+        : SystemFixture(new RedisSpec
+        {
+            Arguments = ["--rename-command", "FLUSHALL", "", "--rename-command", "FLUSHDB", "", "--rename-command", "CONFIG", ""],
+        });
 
     private sealed class Large : Filled
     {

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using StackExchange.Redis;
 
 namespace Armadillo.Testing.Redis.Tests;
@@ -63,6 +64,35 @@ public sealed class RedisServerTests(RedisServer server) : IClassFixture<RedisSe
 
         await client.GetDatabase(int.Parse(database)).StringSetAsync("shop", "closed");
         await server.Instance.KillAsync();
+    }
+
+    [Fact]
+    public async Task The_server_looks_for_expired_keys_in_every_database_about_as_often_as_by_default()
+    {
+        var info = await server.ExecuteAsync("INFO", "server");
+        var skipsEmptyDatabases = Version.Parse(Regex.Match(info!, @"redis_version:(\d+\.\d+)").Groups[1].Value) >= new Version(7, 4);
+
+        Assert.Equal(skipsEmptyDatabases ? "hz\n10" : "hz\n500", await server.ExecuteAsync("CONFIG", "GET", "hz"));
+    }
+
+    [Fact]
+    public async Task A_FLUSHALL_that_hits_the_databases_of_two_tests_is_reported()
+    {
+        var alone = await server.TakeDatabaseAsync(CancellationToken.None);
+        await alone.ExecuteAsync("FLUSHALL");
+        await server.ReturnDatabaseAsync(alone);
+        var victim = await server.TakeDatabaseAsync(CancellationToken.None);
+        var culprit = await server.TakeDatabaseAsync(CancellationToken.None);
+        await culprit.ExecuteAsync("FLUSHALL");
+        await server.ReturnDatabaseAsync(culprit);
+        Assert.Empty(ListWarnings());
+
+        await server.ReturnDatabaseAsync(victim);
+
+        Assert.Contains("[ExclusiveAccess]", Assert.Single(ListWarnings()).Text, StringComparison.Ordinal);
+
+        IEnumerable<Note> ListWarnings() =>
+            server.Topology.Events.Events.OfType<Note>().Where(note => note.Text.Contains("FLUSHALL", StringComparison.Ordinal));
     }
 
     public sealed class FilledCache : TopologyFixture<RedisSpec>

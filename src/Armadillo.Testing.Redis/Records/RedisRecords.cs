@@ -8,8 +8,8 @@ namespace Armadillo.Testing.Redis.Records;
 
 /// <summary>Reads each key as a record. The keys with the same part before the first colon are one table.</summary>
 /// <param name="server">The server.</param>
-/// <param name="isolated">The number of the only database to read; null for all.</param>
-internal sealed class RedisRecords(RedisServer server, int? isolated = null) : RecordReader
+/// <param name="isolated">The only database to read; null for all.</param>
+internal sealed class RedisRecords(RedisServer server, TestRedis? isolated = null) : RecordReader
 {
     private const int ScanCount = 1000;
 
@@ -20,7 +20,7 @@ internal sealed class RedisRecords(RedisServer server, int? isolated = null) : R
 
     public override bool StartsEmpty => true;
 
-    private int? OnlyDatabase => isolated ?? server.Lease?.Database.Number;
+    private int? OnlyDatabase => isolated?.Number ?? server.Lease?.Database.Number;
 
     public override ConnectCommand GetConnectCommand()
     {
@@ -36,6 +36,7 @@ internal sealed class RedisRecords(RedisServer server, int? isolated = null) : R
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
         using var connection = await RedisConnection.OpenAsync(server.Instance, cancellationToken).ConfigureAwait(false);
+        await NoteFlushAsync(connection, records, cancellationToken).ConfigureAwait(false);
         List<int> databases = OnlyDatabase is { } number
             ? [number]
             : [.. (await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Databases.Select(
@@ -64,6 +65,25 @@ internal sealed class RedisRecords(RedisServer server, int? isolated = null) : R
             // Some keys may expire before they are read, and a table that is cut must still have more records than the limit.
             bool IsBeyondLimit(string group) => (counts[group] = counts.GetValueOrDefault(group) + 1) > 2L * records.MaxRecords;
         }
+    }
+
+    /// <summary>Otherwise the report of a failed test would say that it has not written the keys which are gone.</summary>
+    private async Task NoteFlushAsync(RedisConnection connection, RecordSet records, CancellationToken cancellationToken)
+    {
+        var wasFlushed = isolated?.EarlierFlushes is { } earlier
+            && await FlushAllWatch.CountAsync(connection, cancellationToken).ConfigureAwait(false) > earlier;
+        if (!wasFlushed)
+        {
+            return;
+        }
+
+        var info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (!info.Databases.Any(database => database.Number == OnlyDatabase))
+        {
+            throw new InvalidOperationException("a FLUSHALL has emptied it during the test");
+        }
+
+        records.AddGap("the keys that a FLUSHALL has deleted during the test");
     }
 
     private static async Task AddAsync(

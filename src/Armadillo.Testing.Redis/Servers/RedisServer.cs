@@ -28,6 +28,7 @@ public sealed class RedisServer : IRecordableResource
 
     private readonly Func<IReadOnlyList<RedisServer>> _getServers;
     private readonly SortedSet<int> _freeDatabases = [];
+    private readonly FlushAllWatch _flushes;
     private int _nextDatabase = FirstTestDatabase;
     private (RedisServer Successor, object? Run)? _failover;
 
@@ -38,6 +39,7 @@ public sealed class RedisServer : IRecordableResource
         Instance = instance;
         Exclusions = exclusions;
         Writes = new WriteTracker(instance);
+        _flushes = new FlushAllWatch(instance);
     }
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
@@ -143,11 +145,12 @@ public sealed class RedisServer : IRecordableResource
             return new TestRedis(this, claimed.Number);
         }
 
+        var flushes = await _flushes.BeginAsync(cancellationToken).ConfigureAwait(false);
         lock (_freeDatabases)
         {
             var number = _freeDatabases.Count > 0 ? _freeDatabases.Min : _nextDatabase++;
             _freeDatabases.Remove(number);
-            return new TestRedis(this, number);
+            return new TestRedis(this, number) { EarlierFlushes = flushes };
         }
     }
 
@@ -159,7 +162,9 @@ public sealed class RedisServer : IRecordableResource
             return;
         }
 
-        await database.ExecuteAsync("FLUSHDB").ConfigureAwait(false);
+        using var connection = await RedisConnection.OpenAsync(CurrentPrimary.Instance, CancellationToken.None).ConfigureAwait(false);
+        _flushes.End(database.EarlierFlushes, await FlushAllWatch.CountAsync(connection, CancellationToken.None).ConfigureAwait(false));
+        await EmptyAsync(connection, database.Number, CancellationToken.None).ConfigureAwait(false);
         lock (_freeDatabases)
         {
             _freeDatabases.Add(database.Number);
@@ -183,6 +188,29 @@ public sealed class RedisServer : IRecordableResource
         }
 
         return lines;
+    }
+
+    private static async Task EmptyAsync(RedisConnection connection, int database, CancellationToken cancellationToken)
+    {
+        await connection.ExecuteAsync(new Command("SELECT", database), cancellationToken).ConfigureAwait(false);
+        if (await connection.SendAsync([new Command("FLUSHDB")], cancellationToken).ConfigureAwait(false) is [{ Error: null }])
+        {
+            return;
+        }
+
+        // The settings of production often rename or forbid that command, and KEYS with it.
+        var cursor = "0";
+        do
+        {
+            var page = await connection.ExecuteAsync(new Command("SCAN", cursor, "COUNT", 1000), cancellationToken).ConfigureAwait(false);
+            cursor = page.Items![0].Text!;
+            if (page.Items[1].Items is [_, ..] keys)
+            {
+                await connection.ExecuteAsync(new Command(["DEL", .. keys.Select(key => key.Bytes!)]), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+        while (cursor != "0");
     }
 
     private async Task<ReplicationState> ReadReplicaStateAsync(CancellationToken cancellationToken)

@@ -40,6 +40,9 @@ public sealed class TestRedis : IRecordableResource
 
     string IRecordableResource.RecordedDatabase => Number.ToString(CultureInfo.InvariantCulture);
 
+    /// <summary>How often the server had run <c>FLUSHALL</c> before the test; null when that is unknown.</summary>
+    internal long? EarlierFlushes { get; init; }
+
     private Dictionary<string, string> Access { get; }
 
     /// <inheritdoc cref="RedisServer.ExecuteAsync(IReadOnlyList{string})"/>

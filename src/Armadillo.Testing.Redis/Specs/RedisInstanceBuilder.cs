@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
@@ -27,6 +26,12 @@ internal static partial class RedisInstanceBuilder
     /// has just received.
     /// </summary>
     private static readonly string[] _version7Defaults = ["--enable-debug-command", "yes", "--shutdown-on-sigterm", "force"];
+
+    /// <summary>
+    /// Before 7.4, each tick looks for expired keys in only 16 databases, even if they are empty. With the default of 10 ticks per second,
+    /// a key in one of 1,000 databases would expire up to 6 s late.
+    /// </summary>
+    private static readonly string[] _fastExpiry = ["--hz", "500"];
 
     /// <exception cref="SpecException">The spec is invalid.</exception>
     public static InstanceSpec Build(RedisSpec spec)
@@ -62,6 +67,9 @@ internal static partial class RedisInstanceBuilder
         var mayHaveFiles = password is not null || isReplica || spec.Settings.Count > 0
             || ServerArguments.RemovePassword([.. arguments], PrimaryPassword) is not null;
 
+        var choosesDatabases = spec.Settings.Keys.Contains("databases", StringComparer.OrdinalIgnoreCase)
+            || arguments.Contains("--databases", StringComparer.OrdinalIgnoreCase);
+
         // The port is open earlier, while the data is read after a restart.
         var hasStarted = Condition.LogLine("Ready to accept connections");
 
@@ -92,7 +100,8 @@ internal static partial class RedisInstanceBuilder
             [
                 .. Separate(plan).Secrets.Length == 0 ? Array.Empty<string>() : [GetFile(plan)],
                 "--bind", plan.Self.ListenAddress, "--protected-mode", "no",
-                .. IsVersion7OrLater(plan) ? _version7Defaults : [],
+                .. FindVersion(plan) >= new Version(7, 0) ? _version7Defaults : [],
+                .. choosesDatabases || FindVersion(plan) >= new Version(7, 4) ? [] : _fastExpiry,
 
                 // Sentinel and clients connect to what a replica announces, and every primary can become one.
                 .. plan.Self.PeerPort == plan.Self.Port ? Array.Empty<string>() : ["--replica-announce-port", $"{plan.Self.PeerPort}"],
@@ -129,9 +138,11 @@ internal static partial class RedisInstanceBuilder
         }
     }
 
-    private static bool IsVersion7OrLater(PlanContext plan) =>
-        plan.Answers is [var answer, ..] && MajorVersion().Match(answer.Output) is { Success: true } match
-        && int.Parse(match.Groups["major"].ValueSpan, CultureInfo.InvariantCulture) >= 7;
+    /// <returns>Version 0.0 if the server has not said it.</returns>
+    private static Version FindVersion(PlanContext plan) =>
+        plan.Answers is [var answer, ..] && PrintedVersion().Match(answer.Output) is { Success: true } match
+            ? Version.Parse(match.Groups["version"].ValueSpan)
+            : new Version(0, 0);
 
     private static string GetFile(PlanContext plan) => SecretFile.GetUserSecretPath(plan, "password.conf");
 
@@ -169,6 +180,6 @@ internal static partial class RedisInstanceBuilder
             + $"There are: {string.Join(", ", plan.Instances.Select(instance => instance.Name))}."]);
     }
 
-    [GeneratedRegex(@"\bv=(?<major>[0-9]{1,4})\.")]
-    private static partial Regex MajorVersion();
+    [GeneratedRegex(@"\bv=(?<version>[0-9]{1,4}\.[0-9]{1,4})")]
+    private static partial Regex PrintedVersion();
 }

@@ -206,7 +206,7 @@ public sealed record RedisSpec : ITopologySpec
             server.Lease is { } lease ? new ClaimedDatabaseBaseline(server, lease.Database) : new RedisBaseline(server))
         .WithActivityProbe(static server => server.Instance, static server => new RedisProbe(server))
         .WithRecordReader(static server => server.Instance, static server => new Records.RedisRecords(server))
-        .WithResourceReader<TestRedis>(static (server, database) => new Records.RedisRecords(server, database.Number))
+        .WithResourceReader<TestRedis>(static (server, database) => new Records.RedisRecords(server, database))
         .WithBundleSection("Redis keys", static server => server.Instance, static (server, token) => server.DescribeKeysAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");

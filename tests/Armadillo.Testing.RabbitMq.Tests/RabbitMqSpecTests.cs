@@ -87,6 +87,7 @@ public sealed class RabbitMqSpecTests : IDisposable
         var failure = await Assert.ThrowsAnyAsync<Exception>(() => services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
 
         Assert.Contains("the server does not have rabbitmq_typo", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotMatch("timed out|TimeoutMultiplier", failure.Message);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Recordings;
 using Armadillo.Testing.RequestFailures;
 using RabbitMQ.Client;
 
@@ -68,6 +69,31 @@ public sealed class RequestPointTests(TestVirtualHost host)
         Assert.Equal(["publish orders", "publish orders", "commit", "get orders", "ack", "rollback"], sent.Select(entry => entry.Text));
         Assert.Equal([null, 1, 1, 2, 2, 2], sent.Select(entry => entry.Transaction));
         Assert.Same(sent[1], Assert.Single(sent.Where(Requests.Writing("orders").And(Requests.Containing("coffee")))));
+    }
+
+    [Fact]
+    public async Task Bindings_and_acknowledgements_are_no_repeats()
+    {
+        await using var connection = await ConnectAsync();
+        await using var channel = await connection.OpenChannelAsync();
+        await channel.DeclareAsync("orders");
+        await channel.SendAsync("orders");
+        await channel.SendAsync("orders");
+        BasicGetResult?[] messages = [await channel.BasicGetAsync("orders", false), await channel.BasicGetAsync("orders", false)];
+
+        var sent = await host.RecordRequestsAsync(async () =>
+        {
+            foreach (var message in messages)
+            {
+                await channel.BasicAckAsync(message!.DeliveryTag, multiple: false);
+                await channel.QueueBindAsync("orders", "amq.topic", $"key.{message.DeliveryTag}");
+                await channel.ExchangeBindAsync("amq.fanout", "amq.topic", $"key.{message.DeliveryTag}");
+            }
+        });
+
+        Assert.Equal(6, sent.Count);
+        sent.AssertNoRepeats();
+        Assert.Throws<RequestAssertionException>(() => sent.AssertNoRepeats(Requests.Acknowledging()));
     }
 
     private Task<IConnection> ConnectAsync() =>

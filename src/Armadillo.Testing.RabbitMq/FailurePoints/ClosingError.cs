@@ -25,10 +25,21 @@ internal sealed class ClosingError(string name, int code, Func<int, RequestState
     /// <summary>Whether it comes while a consumer works on a message, and not at a request. Default: no.</summary>
     public bool ComesDuringWork { get; init; }
 
+    /// <summary>Whether it stands for <c>consumer_timeout</c>. Default: no.</summary>
+    public bool IsConsumerTimeout { get; init; }
+
     public override bool ComesUnasked => ComesDuringWork;
 
     /// <summary>What AMQP calls hard errors.</summary>
     private bool ClosesConnection => code is 320 or 402 or >= 500;
+
+    /// <summary>See https://github.com/rabbitmq/rabbitmq-server/releases/tag/v4.3.7.</summary>
+    public override string? FindWarning(ErrorSite site) =>
+        IsConsumerTimeout && site.Reader is AmqpReader { BrokerVersion: { } version } && version >= new Version(4, 3)
+            ? $"the injected {this} closes the channel, as RabbitMQ does up to 4.2, but this is {version}. Its classic queues never time "
+                + "out, and by default a quorum queue cancels the consumer and keeps the channel open. To test that, use "
+                + "SetAsync(Requests.Acknowledging(queue), RabbitMqErrors.ConsumerCancelled.Once())."
+            : null;
 
     protected override bool CanRespondTo(ErrorSite site) =>
         site.Statement.Roles.HasFlag(OnlyAt) && (!ComesDuringWork || site.Request is AwaitedAcknowledgement);

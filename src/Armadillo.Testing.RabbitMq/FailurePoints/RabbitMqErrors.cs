@@ -19,8 +19,12 @@ public static class RabbitMqErrors
     /// delivered before the point was set. The handler's token is cancelled, and its acknowledgement then throws. Select the queue with
     /// <see cref="Requests.Acknowledging"/>.
     /// </summary>
+    /// <remarks>
+    /// RabbitMQ does that up to 4.2. With a later version the run warns, because its timeout is a <see cref="ConsumerCancelled"/>.
+    /// </remarks>
     public static Fail ConsumerTimeout { get; } = Fail.With(new ClosingError("consumer timeout", 406, DescribeTimeout)
     {
+        IsConsumerTimeout = true,
         ComesDuringWork = true,
         RefusedRoles = StatementRoles.Acknowledgement,
         NamesMethod = false,
@@ -31,6 +35,7 @@ public static class RabbitMqErrors
     /// </summary>
     public static Fail AcknowledgementTimeout { get; } = Fail.With(new ClosingError("acknowledgement timeout", 406, DescribeTimeout)
     {
+        IsConsumerTimeout = true,
         OnlyAt = StatementRoles.Acknowledgement,
         NamesMethod = false,
     });

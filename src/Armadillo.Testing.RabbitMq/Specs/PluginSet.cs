@@ -33,9 +33,14 @@ internal sealed partial class PluginSet(IReadOnlyList<string> names)
         : name is "rabbitmq_web_mqtt_examples" or "rabbitmq_web_stomp_examples" ? $"Plugin '{name}' needs a fixed port; leave it out."
         : null).OfType<string>();
 
-    /// <summary>Adds the check that all plugins run. The server starts without one that it does not have.</summary>
-    public Condition AddCheck(Condition hasStarted) =>
-        names.Count == 0 ? hasStarted : hasStarted.Then(Condition.When("its plugins have started", CheckAsync).Within(_listTimeout));
+    /// <summary>Adds the wait for the list of the plugins that have started.</summary>
+    public Condition AddWait(Condition hasStarted) => names.Count == 0
+        ? hasStarted
+        : hasStarted.Then(Condition.When("it has listed its plugins", IsListCompleteAsync).Within(_listTimeout));
+
+    /// <summary>Returns the step that checks that all plugins run. The server starts without one that it does not have.</summary>
+    public IReadOnlyList<SeedStep> CreateCheck() =>
+        names.Count == 0 ? [] : [new SeedStep("check of the plugins", (servers, token) => CheckAsync(servers[0], token))];
 
     /// <summary>Returns the lines of <c>rabbitmq.conf</c> that move the listeners, except those that the spec sets itself.</summary>
     public IEnumerable<string> GetLines(InstanceAllocation server, IEnumerable<string> userLines)
@@ -70,12 +75,34 @@ internal sealed partial class PluginSet(IReadOnlyList<string> names)
     [GeneratedRegex(@" \* (?<name>\w+)")]
     private static partial Regex ListedPlugin();
 
-    private async ValueTask<(bool IsMet, string Detail)> CheckAsync(ConditionContext context, CancellationToken cancellationToken)
+    [GeneratedRegex("Server startup complete; (?<count>[0-9]{1,4}) plugins started", RegexOptions.RightToLeft)]
+    private static partial Regex LastHeading();
+
+    private static async Task<string> ReadLogAsync(IInstanceInfo server, CancellationToken cancellationToken)
     {
-        var path = ((Instance)context.Target).Plan.StandardOutputPath;
+        var path = ((Instance)server).Plan.StandardOutputPath;
         using var reader = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
-        var log = await reader.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
-        var missing = names.Except(ListedPlugin().Matches(log).Select(match => match.Groups["name"].Value)).ToList();
-        return (missing.Count == 0, missing.Count == 0 ? "they have" : $"the server does not have {string.Join(", ", missing)}");
+        return await reader.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private List<string> FindMissing(string log) =>
+        [.. names.Except(ListedPlugin().Matches(log).Select(match => match.Groups["name"].Value))];
+
+    private async ValueTask<(bool IsMet, string Detail)> IsListCompleteAsync(ConditionContext context, CancellationToken cancellationToken)
+    {
+        var log = await ReadLogAsync(context.Target, cancellationToken).ConfigureAwait(false);
+        var missing = FindMissing(log);
+        var isComplete = missing.Count == 0 || (LastHeading().Match(log) is { Success: true } heading && log.EndsWith('\n')
+            && ListedPlugin().Count(log[heading.Index..]) >= int.Parse(heading.Groups["count"].ValueSpan, CultureInfo.InvariantCulture));
+        return (isComplete, isComplete ? "it has" : $"the list lacks {string.Join(", ", missing)}");
+    }
+
+    private async Task CheckAsync(IInstanceInfo server, CancellationToken cancellationToken)
+    {
+        if (FindMissing(await ReadLogAsync(server, cancellationToken).ConfigureAwait(false)) is [_, ..] missing)
+        {
+            throw new InvalidOperationException($"the server does not have {string.Join(", ", missing)}. Correct the name in Plugins, or "
+                + "use an installation or image with that plugin. 'rabbitmq-plugins list' shows the plugins of a server.");
+        }
     }
 }

@@ -73,7 +73,8 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         Ports = [PortSpec.Main, new(Management), new(Distribution), new(PortMapper), .. _plugins.Ports],
         Scheme = "amqp",
         CreateProtocol = static () => new AmqpProtocol(),
-        Environment = plan => GetEnvironment(plan).Concat(GetLoginEnvironment(plan)),
+        Environment = plan => GetEnvironment(plan).Concat(GetLoginEnvironment(plan))
+            .Concat(spec.Image is null ? [ModulePreload.GetVariable()] : []),
 
         // Those of the user's shell are for another server.
         WithheldVariables =
@@ -85,7 +86,7 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         Access = Describe,
 
         // The port is open before the plugins are. An engine in a virtual machine may forward it seconds later.
-        Readiness = _plugins.AddCheck(spec.Image is null ? HasStarted : HasStarted.Then(Condition.Tcp())),
+        Readiness = _plugins.AddWait(spec.Image is null ? HasStarted : HasStarted.Then(Condition.Tcp())),
         IsRoutineLogLine = static line => line.Contains(" [info] ", StringComparison.Ordinal),
         IsImportantLogLine = static line => line.Contains(" [error] ", StringComparison.Ordinal),
         Stop = new StopSpec { IsSignalExitClean = true },

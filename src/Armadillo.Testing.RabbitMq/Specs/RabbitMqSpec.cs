@@ -154,7 +154,12 @@ public sealed record RabbitMqSpec : ITopologySpec
             return RabbitMqProduct.ChooseServer(this, image);
         }
 
-        var topology = new TopologySpec { Name = Name, Instances = [RabbitMqInstanceBuilder.Build(this)] };
+        var topology = new TopologySpec
+        {
+            Name = Name,
+            Instances = [RabbitMqInstanceBuilder.Build(this)],
+            Seeds = ExistingServer is null ? new PluginSet(Plugins).CreateCheck() : [],
+        };
         return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
     }
 

@@ -5,6 +5,7 @@ internal enum AmqpMethod
 {
     /// <summary>The frame has content or a heartbeat.</summary>
     None = 0,
+    ConnectionStart = (10 << 16) | 10,
     ConnectionStartOk = (10 << 16) | 11,
     ConnectionOpen = (10 << 16) | 40,
     ConnectionClose = (10 << 16) | 50,

@@ -27,6 +27,9 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
     /// <summary>The virtual host.</summary>
     public string? Database { get; private set; }
 
+    /// <summary>What the broker has said in its greeting; null if that had no version.</summary>
+    public Version? BrokerVersion { get; private set; }
+
     public override int ConsumerCount => _channels.Values.Sum(channel => channel.ConsumerCount);
 
     public bool IsWithinResponse => _responses.IsIncomplete || _missingContent.Count > 0;
@@ -61,7 +64,11 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
         {
             var frame = _responses.Kept;
             FollowContent(frame);
-            if (frame[0] == MethodFrame)
+            if (GetMethod(frame) == AmqpMethod.ConnectionStart)
+            {
+                BrokerVersion = BrokerGreeting.FindVersion(frame);
+            }
+            else if (frame[0] == MethodFrame)
             {
                 CountConsumers(frame);
                 FollowDeliveries(frame);
@@ -172,9 +179,9 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
                 return _routing.ChangeBinding(method == AmqpMethod.QueueBind ? "bind" : "unbind", TakeString(ref names));
             case AmqpMethod.ExchangeBind or AmqpMethod.ExchangeUnbind:
                 return RoutingChanges.Change(
-                    method == AmqpMethod.ExchangeBind ? "bind exchange" : "unbind exchange", TakeString(ref names));
+                    method == AmqpMethod.ExchangeBind ? "bind exchange" : "unbind exchange", TakeString(ref names), StatementRoles.Binding);
             case AmqpMethod.ExchangeDelete:
-                return RoutingChanges.Change("delete exchange", TakeString(ref names));
+                return RoutingChanges.Change("delete exchange", TakeString(ref names), StatementRoles.None);
             case AmqpMethod.TxRollback:
                 return channel.Rollback();
             case AmqpMethod.TxSelect:

@@ -25,5 +25,6 @@ internal static class AmqpStatements
         [new RequestStatement(StatementOperation.Read) { Keys = [new TableAccess(TableAccessKind.Read, queue)] }];
 
     /// <summary>Stands for a change of queues, exchanges or bindings.</summary>
-    public static IReadOnlyList<RequestStatement> Unknown() => [new RequestStatement(StatementOperation.Unknown)];
+    public static IReadOnlyList<RequestStatement> Unknown(StatementRoles roles) =>
+        [new RequestStatement(StatementOperation.Unknown) { Roles = roles }];
 }

@@ -10,14 +10,14 @@ internal sealed class RoutingChanges
     private readonly HashSet<string> _exclusiveQueues = [];
 
     /// <summary>Returns a request that passes like the declarations around it, and only tells its effect.</summary>
-    public static ProtocolRequest Change(string verb, string target)
+    public static ProtocolRequest Change(string verb, string target, StatementRoles roles)
     {
         var name = $"{verb} {RequestNames.Generalize(target)}";
         return new ProtocolRequest(RequestKind.Session, name)
         {
             HasResponse = false,
             EffectsWithoutRows = [name],
-            ReadStatements = AmqpStatements.Unknown,
+            ReadStatements = () => AmqpStatements.Unknown(roles),
         };
     }
 
@@ -30,7 +30,7 @@ internal sealed class RoutingChanges
     }
 
     /// <returns>Null for a queue that does not last.</returns>
-    public ProtocolRequest? ChangeBinding(string verb, string queue) => Lasts(queue) ? Change(verb, queue) : null;
+    public ProtocolRequest? ChangeBinding(string verb, string queue) => Lasts(queue) ? Change(verb, queue, StatementRoles.Binding) : null;
 
     public ProtocolRequest RemoveMessages(string verb, string queue)
     {

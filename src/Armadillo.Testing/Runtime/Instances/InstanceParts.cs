@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Sanitizers;
 
 namespace Armadillo.Testing.Instances;
@@ -182,6 +183,16 @@ internal sealed class InstanceParts
     }
 
     public void Note(string text) => Host.Events.Append(new Note(text) { Instance = Name });
+
+    public void WarnOnce(string text)
+    {
+        var warning = Host.Secrets.Apply($"warning: {text}");
+        if (!Host.Events.Events.OfType<Note>().Any(note => note.Instance == Name && note.Text == warning))
+        {
+            Note(warning);
+            (Host.WarnOnce ?? ConsoleLine.WriteAlways)($"[{Name}] {warning}");
+        }
+    }
 
     /// <summary>Records that something needs attention.</summary>
     public void Alert(AlertKind kind, string text) => Host.Events.Append(new AlertRaised(kind, text) { Instance = Name });

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Kits;
 
@@ -30,13 +29,7 @@ public static class KitServerExtensions
     {
         ArgumentNullException.ThrowIfNull(instance);
         ArgumentException.ThrowIfNullOrEmpty(text);
-        var host = instance.Parts.Host;
-        var warning = host.Secrets.Apply($"warning: {text}");
-        if (!host.Events.Events.OfType<Note>().Any(note => note.Instance == instance.Name && note.Text == warning))
-        {
-            instance.Parts.Note(warning);
-            (host.WarnOnce ?? ConsoleLine.WriteAlways)($"[{instance.Name}] {warning}");
-        }
+        instance.Parts.WarnOnce(text);
     }
 
     /// <summary>Runs a command in the container of a server.</summary>

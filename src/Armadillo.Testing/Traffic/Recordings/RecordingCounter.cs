@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.Recordings;
@@ -50,7 +51,12 @@ internal sealed class RecordingCounter(RequestRecording recording, string unit, 
     public void AssertNoRepeats(int maxOccurrences, Requests? requests)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(maxOccurrences);
-        var repeated = RecordingText.Group(recording.ListCounted(requests).Where(entry => entry.CanBeRepetition))
+
+        // Each message needs an acknowledgement of its own, so they count only if the selection asks for them.
+        var countsAcknowledgements = requests?.NamedRoles.HasFlag(StatementRoles.Acknowledgement) == true;
+        var candidates = recording.ListCounted(requests)
+            .Where(entry => entry.CanBeRepetition && (countsAcknowledgements || !entry.IsAcknowledgement));
+        var repeated = RecordingText.Group(candidates)
             .Where(group => count(group) > maxOccurrences).SelectMany(group => group).ToList();
         if (repeated.Count > 0)
         {

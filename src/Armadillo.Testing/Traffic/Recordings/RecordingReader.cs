@@ -158,7 +158,8 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
             TransactionEntries = siblings ?? (IReadOnlyList<SentRequest>)[],
             Duration = isAnswered ? Stopwatch.GetElapsedTime(observed.ArrivalTimestamp, outcome.Answered.ResponseTimestamp) : null,
             Site = sender.Site,
-            CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction,
+            CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction && statement.Roles != StatementRoles.Binding,
+            IsAcknowledgement = statement.Roles == StatementRoles.Acknowledgement,
             IsOpaque = access is FunctionAccess.Read or FunctionAccess.Write
                 || readOnly is { Operation: StatementOperation.Unknown, Routine: not null, Tables: [] },
         });

@@ -102,6 +102,8 @@ public sealed class SentRequest
 
     internal bool CanBeRepetition { get; init; }
 
+    internal bool IsAcknowledgement { get; init; }
+
     /// <summary>Whether only the server knows what it reads and writes, as for a procedure.</summary>
     internal bool IsOpaque { get; init; }
 

@@ -92,7 +92,8 @@ internal sealed class PointCallers : IDisposable
         WorkOrigin.Background => "other code than the action has sent it",
         WorkOrigin.Detached when !HitsDetachedWork => "code without the action's execution context has sent it, as a factory of "
             + $"HybridCache does. To include such code, set Tests:HitDetachedWork. {DefaultsLevels.Level2Advice}",
-        WorkOrigin.Unknown when statement.Roles == StatementRoles.None && CanShowCallers(exchange.Connection.Target) =>
+        WorkOrigin.Unknown when statement.Roles is StatementRoles.None or StatementRoles.Binding
+            && CanShowCallers(exchange.Connection.Target) =>
             "its driver has not shown that the action has sent it; SetAsync does not ask for that",
         _ => null,
     };

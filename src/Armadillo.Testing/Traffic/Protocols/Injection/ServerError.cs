@@ -40,6 +40,13 @@ public abstract class ServerError(string name)
     /// <param name="site">The statement.</param>
     public virtual string? FindReasonToIgnore(ErrorSite site) => null;
 
+    /// <summary>
+    /// Returns how the running version of the server differs from what this error does; <see langword="null"/> if it does not, which is the
+    /// default. The error is injected nevertheless, and the run warns once.
+    /// </summary>
+    /// <param name="site">The first statement that fails.</param>
+    public virtual string? FindWarning(ErrorSite site) => null;
+
     /// <summary>Returns whether the server goes on with the other statements of the request after this error. Default: no.</summary>
     /// <param name="site">The first statement that fails.</param>
     public virtual bool FailsStatementsSeparately(ErrorSite site) => false;

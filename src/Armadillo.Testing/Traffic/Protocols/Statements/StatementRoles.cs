@@ -24,4 +24,7 @@ public enum StatementRoles
 
     /// <summary>Declares a queue or an exchange.</summary>
     Declaration = 32,
+
+    /// <summary>Binds or unbinds a queue or an exchange.</summary>
+    Binding = 64,
 }

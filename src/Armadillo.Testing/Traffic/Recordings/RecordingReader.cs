@@ -160,7 +160,8 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
             Site = sender.Site,
             Calls = CallsInWrite.Find(observed, statement, context.Functions),
             CteRowCount = WritingCtes.Judge(statement),
-            CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction,
+            CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction && statement.Roles != StatementRoles.Binding,
+            IsAcknowledgement = statement.Roles == StatementRoles.Acknowledgement,
             IsOpaque = access is FunctionAccess.Read or FunctionAccess.Write
                 || readOnly is { Operation: StatementOperation.Unknown, Routine: not null, Tables: [] },
         });

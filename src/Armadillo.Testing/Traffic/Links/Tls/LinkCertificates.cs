@@ -14,8 +14,10 @@ internal sealed class LinkCertificates(string dataDirectory)
 
     private readonly Dictionary<string, SslStreamCertificateContext?> _loaded = [];
 
+    public static SslStreamCertificateContext SelfSigned => _selfSigned.Value;
+
     public SslStreamCertificateContext GetForServer(IReadOnlyList<(string Certificate, string Key)> files) =>
-        Load(files[0]) ?? _selfSigned.Value;
+        Load(files[0]) ?? SelfSigned;
 
     /// <summary>Returns the certificate that a client has presented, with its key; null if the key is unknown.</summary>
     public SslStreamCertificateContext? FindForClient(IReadOnlyList<(string Certificate, string Key)> files, X509Certificate presented) =>

@@ -27,6 +27,25 @@ internal sealed class TlsBridge(
 
     private bool _isClosed;
 
+    [SuppressMessage("Security", "CA5359", Justification = "The server behind the link verifies the client itself.")]
+    public static SslServerAuthenticationOptions CreateServerOptions(SslStreamCertificateContext certificate) => new()
+    {
+        ServerCertificateContext = certificate,
+        ClientCertificateRequired = true,
+        RemoteCertificateValidationCallback = static (_, _, _, _) => true,
+        CertificateChainPolicy = CreateChainPolicy(),
+        AllowTlsResume = false,
+    };
+
+    [SuppressMessage("Security", "CA5359", Justification = "The link leads to a server of the tests.")]
+    public static SslClientAuthenticationOptions CreateClientOptions() => new()
+    {
+        TargetHost = "",
+        RemoteCertificateValidationCallback = static (_, _, _, _) => true,
+        CertificateChainPolicy = CreateChainPolicy(),
+        AllowTlsResume = false,
+    };
+
     /// <summary>Takes what has arrived from one end.</summary>
     public void Add(LinkDirections direction, LinkChunkKind kind, ReadOnlySpan<byte> data)
     {
@@ -95,7 +114,7 @@ internal sealed class TlsBridge(
         }
 
         _firstBytes = null;
-        if (length == 0)
+        if (length == 0 || !TlsTrial.HasPassed)
         {
             tap.Add(LinkDirections.Requests, LinkChunkKind.Data, firstBytes);
             return;
@@ -121,28 +140,13 @@ internal sealed class TlsBridge(
     }
 
     /// <summary>The client comes first, because the server must get the same version of TLS and the same client certificate.</summary>
-    [SuppressMessage("Security", "CA5359", Justification = "The link leads to a server of the tests, which verifies the client itself.")]
     private async Task ConnectAsync(SslStream client, SslStream server)
     {
-        var asServer = new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = certificates.GetForServer(reader.CertificateFiles),
-            ClientCertificateRequired = true,
-            RemoteCertificateValidationCallback = static (_, _, _, _) => true,
-            CertificateChainPolicy = CreateChainPolicy(),
-            AllowTlsResume = false,
-        };
-        await client.AuthenticateAsServerAsync(asServer).ConfigureAwait(false);
-        var asClient = new SslClientAuthenticationOptions
-        {
-            TargetHost = "",
-            EnabledSslProtocols = client.SslProtocol,
-            ClientCertificateContext =
-                client.RemoteCertificate is { } presented ? certificates.FindForClient(reader.CertificateFiles, presented) : null,
-            RemoteCertificateValidationCallback = static (_, _, _, _) => true,
-            CertificateChainPolicy = CreateChainPolicy(),
-            AllowTlsResume = false,
-        };
+        var files = reader.CertificateFiles;
+        await client.AuthenticateAsServerAsync(CreateServerOptions(certificates.GetForServer(files))).ConfigureAwait(false);
+        var asClient = CreateClientOptions();
+        asClient.EnabledSslProtocols = client.SslProtocol;
+        asClient.ClientCertificateContext = client.RemoteCertificate is { } presented ? certificates.FindForClient(files, presented) : null;
         await server.AuthenticateAsClientAsync(asClient).ConfigureAwait(false);
         _ = BreakOnFailureAsync(DecryptAsync(server, LinkDirections.Responses));
         await DecryptAsync(client, LinkDirections.Requests).ConfigureAwait(false);

@@ -17,9 +17,16 @@ internal static class DriverQueries
     }
 
     /// <summary>Returns whether a request only reads what a driver needs before its first call of a kind, and then remembers.</summary>
-    public static bool IsLookup(ProtocolRequest request) =>
-        request.NewStatements is [{ IsSql: true, Tables: [{ Kind: TableAccessKind.Read }], Source: { } source }]
-        && Array.Exists(_lookups, table => source.Contains($"FROM {table} ", StringComparison.OrdinalIgnoreCase));
+    public static bool IsLookup(ProtocolRequest request) => request.NewStatements switch
+    {
+        [{ IsSql: true, Tables: [{ Kind: TableAccessKind.Read }], Source: { } source }] =>
+            Array.Exists(_lookups, table => source.Contains($"FROM {table} ", StringComparison.OrdinalIgnoreCase)),
+
+        // MySqlConnector sends this batch where it cannot use mysql.proc.
+        [{ Tables: [{ Kind: TableAccessKind.Read, Table: "routines" }] }, { Tables: [{ Table: "parameters" }], Source: { } source }] =>
+            source.StartsWith("SELECT ORDINAL_POSITION, PARAMETER_MODE, PARAMETER_NAME, DTD_IDENTIFIER", StringComparison.Ordinal),
+        _ => false,
+    };
 
     /// <summary>
     /// Returns whether a request that looks like a driver's is the application's if the driver has traced it as a command. Drivers do not

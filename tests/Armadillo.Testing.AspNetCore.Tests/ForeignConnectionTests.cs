@@ -116,6 +116,7 @@ public sealed class ForeignConnectionTests
         {
             ["Store:Plain"] = "Server=db.invalid;Database=dev;User Id=dev",
             ["Store:Short"] = "server=db.invalid;db=dev;uid=dev",
+            ["Store:Trusting"] = "Server=db.invalid;Database=dev;Username=dev;Trust Server Certificate=true",
             ["Other:Trusted"] = "Server=db.invalid;Database=dev;Trusted_Connection=True",
             ["Other:Certificate"] = "Server=db.invalid;Database=dev;User Id=dev;Trust Server Certificate=true",
             ["Other:Administrator"] = "Server=db.invalid;Database=dev;User Id=sa",
@@ -131,7 +132,7 @@ public sealed class ForeignConnectionTests
 
         await tests.RunAsync(async () => (await RequestAsync(tests.Fixture)).EnsureSuccessStatusCode());
 
-        Assert.Equal(["Store:Plain", "Store:Short"], _console.Select(line => line.Split('"')[1]));
+        Assert.Equal(["Store:Plain", "Store:Short", "Store:Trusting"], _console.Select(line => line.Split('"')[1]));
         Assert.All(_console, line => Assert.Contains("may lead to PostgreSQL at db.invalid:5432", line, StringComparison.Ordinal));
     }
 

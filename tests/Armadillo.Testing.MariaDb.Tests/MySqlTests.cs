@@ -1,4 +1,6 @@
 using System.Data.Common;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Armadillo.Testing.Conformance;
 using Armadillo.Testing.Recordings.Results;
 using Microsoft.Extensions.DependencyInjection;
@@ -211,6 +213,7 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
             Assert.Equal(large, await MariaDbQuery.RunAsync(address, $"SELECT '{large}'"));
         }
 
+        await AssertThatAnIssuedCertificateLogsInAsync(server, own);
         await using (await server.Instance.FailurePoints.SetAsync(Requests.Login, MariaDbErrors.WrongPassword))
         {
             Assert.Equal(1045, (await Assert.ThrowsAsync<MySqlException>(() => MariaDbQuery.RunAsync(own, "DO 0"))).Number);
@@ -230,5 +233,21 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
     }
 
     [ObserveConnections]
+    private static async Task AssertThatAnIssuedCertificateLogsInAsync(MariaDbServer server, string address)
+    {
+        var (data, files) = (server.Instance.Directories.Data, server.Instance.Directories.Temporary);
+        using var authority = X509Certificate2.CreateFromPemFile($"{data}/ca.pem", $"{data}/ca-key.pem");
+        using var key = RSA.Create(2048);
+        using var issued = new CertificateRequest("CN=billing", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            .Create(authority, authority.NotBefore, authority.NotAfter, [7]);
+        await File.WriteAllTextAsync($"{files}/c.pem", issued.ExportCertificatePem());
+        await File.WriteAllTextAsync($"{files}/k.pem", key.ExportPkcs8PrivateKeyPem());
+        await MariaDbQuery.RunAsync(server.ConnectionString, "ALTER USER certified REQUIRE SUBJECT '/CN=billing'");
+
+        var login = $"{address};User ID=certified;SslCert={files}/c.pem;SslKey={files}/k.pem";
+
+        Assert.Equal("certified@%", await MariaDbQuery.RunAsync(login, "SELECT current_user()"));
+    }
+
     private sealed class ObservedDumpedMySql : DumpedMySql;
 }

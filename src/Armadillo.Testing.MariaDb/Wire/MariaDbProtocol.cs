@@ -6,8 +6,8 @@ namespace Armadillo.Testing.MariaDb.Wire;
 /// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
 public sealed class MariaDbProtocol : ICancellingProtocol
 {
-    /// <summary>Whether the kit has started the server with its default options for TLS.</summary>
-    internal bool HasDefaultTls { get; init; }
+    /// <summary>Whether the kit has started the server with its default options for TLS, and no client has changed them.</summary>
+    internal bool HasDefaultTls { get; set; }
 
     /// <summary>Without TLS, MySQL's default authentication needs the server's RSA key.</summary>
     string IWireProtocol.PlainTextSettings => "SSL Mode=Disabled;AllowPublicKeyRetrieval=true";
@@ -39,7 +39,7 @@ public sealed class MariaDbProtocol : ICancellingProtocol
         new MariaDbError("cancellation", 1317, "70100", static _ => "Query execution was interrupted") { IsCancellation = true };
 
     /// <inheritdoc/>
-    public ProtocolReader CreateReader() => new MariaDbReader { HasDefaultTls = HasDefaultTls };
+    public ProtocolReader CreateReader() => new MariaDbReader { Protocol = this };
 
     /// <inheritdoc/>
     ErrorInjection? ICancellingProtocol.InterceptCancellation(ProtocolRequest request, ProtocolReader reader, ProtocolReader waiting) =>

@@ -61,12 +61,11 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
         Definitions,
     }
 
-    /// <inheritdoc cref="MariaDbProtocol.HasDefaultTls"/>
-    public bool HasDefaultTls { get; init; }
+    public required MariaDbProtocol Protocol { get; init; }
 
     /// <summary>MySQL creates them with its data directory.</summary>
     public IReadOnlyList<(string Certificate, string Key)> CertificateFiles =>
-        [("server-cert.pem", "server-key.pem"), ("client-cert.pem", "client-key.pem")];
+        [("server-cert.pem", "server-key.pem"), ("client-cert.pem", "client-key.pem"), ("ca.pem", "ca-key.pem")];
 
     public string? Database { get; private set; }
 
@@ -88,7 +87,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     /// <summary>The clients of MariaDB verify its generated certificate, whose key is in no file, as a part of the login.</summary>
     public int? MeasureTlsRequest(ReadOnlySpan<byte> firstBytes) => firstBytes switch
     {
-        _ when !HasDefaultTls || IsMariaDb => 0,
+        _ when !Protocol.HasDefaultTls || IsMariaDb => 0,
         [TlsRequestLength, 0, 0, 1, _, var flags, ..] when ((flags << 8) & TlsCapability) != 0 =>
             PacketScanner.HeaderLength + TlsRequestLength,
         [TlsRequestLength, ..] and { Length: < PacketScanner.HeaderLength + 2 } => null,
@@ -220,6 +219,9 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
         return areStrings;
     }
 
+    [GeneratedRegex(@"RELOAD\s+TLS|PERSIST(_ONLY)?[\s.]+(ssl|tls)_", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex TlsChange();
+
     [GeneratedRegex(@"^\s*USE\s*(?:`(?<name>[^`]+)`|\s(?<name>[^\s;`]+))\s*(?:;|$)", RegexOptions.IgnoreCase)]
     private static partial Regex UseStatement();
 
@@ -260,6 +262,11 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
                 if (text is not null && UseStatement().Match(text) is { Success: true } use)
                 {
                     Database = use.Groups["name"].Value;
+                }
+
+                if (Protocol.HasDefaultTls && !IsMariaDb && TlsChange().IsMatch(text ?? ""))
+                {
+                    Protocol.HasDefaultTls = false;
                 }
 
                 _sql.AddLongStatements(text, _requests.IsTruncated);

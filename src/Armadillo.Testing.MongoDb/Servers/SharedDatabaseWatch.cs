@@ -35,10 +35,10 @@ internal sealed class SharedDatabaseWatch(MongoDbServer server)
 
     public async Task EndAsync(MongoConnection primary, BsonValue position, CancellationToken cancellationToken)
     {
-        List<OplogChange> changes;
+        OplogChange? shared;
         try
         {
-            changes = await Oplog.SampleOutsideAsync(primary, position, MongoDbServer.TestPrefix, cancellationToken).ConfigureAwait(false);
+            shared = await FindLastingWriteAsync(primary, position, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is InvalidOperationException or IOException)
         {
@@ -46,8 +46,6 @@ internal sealed class SharedDatabaseWatch(MongoDbServer server)
             return;
         }
 
-        var shared = changes.Find(change => change is { Kind: not "c", Collection.IsSystem: false }
-            && !change.Collection.IsExcluded(server.Exclusions));
         if (shared is not null && !Interlocked.Exchange(ref _hasWarned, true))
         {
             var name = shared.Collection.Database;
@@ -55,5 +53,23 @@ internal sealed class SharedDatabaseWatch(MongoDbServer server)
                 + $"All tests that use the database {name} share that data. Pass the Name of the TestMongoDb to GetDatabase, or ask for "
                 + "the fixture instead of TestMongoDb: its reset covers every database.");
         }
+    }
+
+    /// <summary>A test that has removed its documents again leaves nothing to later ones.</summary>
+    private async Task<OplogChange?> FindLastingWriteAsync(MongoConnection primary, BsonValue position, CancellationToken cancellationToken)
+    {
+        var changes = await Oplog.SampleOutsideAsync(primary, position, MongoDbServer.TestPrefix, cancellationToken).ConfigureAwait(false);
+        var writes = changes.Where(change => change is { Kind: not "c", Collection.IsSystem: false })
+            .Where(change => !change.Collection.IsExcluded(server.Exclusions));
+        foreach (var write in writes.DistinctBy(change => change.Collection))
+        {
+            var query = new BsonDocument { { "find", write.Collection.Name }, { "limit", 1 } };
+            if (await primary.ReadAsync(write.Collection.Database, query, cancellationToken).ConfigureAwait(false) is [_, ..])
+            {
+                return write;
+            }
+        }
+
+        return null;
     }
 }

@@ -24,10 +24,10 @@ internal static class PostgresFunctions
         WHERE lower(called.proname::text) = ANY ($1) GROUP BY 1
         """;
 
-    /// <summary>A body in the form of the SQL standard is only in the whole definition.</summary>
+    /// <summary>A body in the form of the SQL standard is only in the whole definition. A strict function may not run.</summary>
     private const string BodiesQuery = """
         SELECT lower(proname::text), max(CASE
-            WHEN lanname NOT IN ('sql', 'plpgsql') THEN ''
+            WHEN lanname NOT IN ('sql', 'plpgsql') OR (proisstrict AND pronargs > 0) THEN ''
             WHEN prosrc <> '' THEN prosrc
             ELSE coalesce(substring(pg_catalog.pg_get_functiondef(p.oid) FROM E'\n(BEGIN ATOMIC.*)'), '') END)
         FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = p.prolang

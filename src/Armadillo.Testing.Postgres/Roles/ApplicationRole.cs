@@ -53,9 +53,14 @@ internal sealed class ApplicationRole(PostgresAccess access, string name)
         await access.AdministerAsync(cancellationToken, $"CREATE ROLE {PostgresAccess.Quote(name)} LOGIN").ConfigureAwait(false);
         try
         {
-            // With the first connection string, code migrations would get closed connections and the type OIDs of the dropped template.
-            var address = access.Address.WithApplicationName("second run");
-            await migrateAsync(access with { Address = address, Names = access.Names with { Template = template } }).ConfigureAwait(false);
+            await RepeatAsync("second run").ConfigureAwait(false);
+        }
+        catch (MigrationException e) when (template != access.Names.Template && NamesFirstTemplate(e))
+        {
+            // The code has kept the address of the first run.
+            template = access.Names.Template;
+            await UndoMigrationsAsync(cancellationToken).ConfigureAwait(false);
+            await RepeatAsync("third run").ConfigureAwait(false);
         }
         catch (MigrationException e) when (firstFailure is not null && RoleHints.SaysThatRoleExists(e.Message, name))
         {
@@ -65,12 +70,20 @@ internal sealed class ApplicationRole(PostgresAccess access, string name)
 
         if (hasCode)
         {
-            server.WarnOnce($"no migration creates the role {name}, so all have run twice. Code that keeps state in the process may then "
+            server.WarnOnce($"no migration creates the role {name}, so all have run again. Code that keeps state in the process may then "
                 + $"seed other values than in one run. Begin the Migrations with SqlMigration.FromSql({QuoteCreation()}).");
         }
 
         return template;
+
+        // With the first connection string, code migrations would get closed connections and the type OIDs of the dropped template.
+        Task RepeatAsync(string run) => migrateAsync(
+            access with { Address = access.Address.WithApplicationName(run), Names = access.Names with { Template = template } });
     }
+
+    private bool NamesFirstTemplate(Exception? failure) => failure is not null
+        && (failure.Message.Contains($"\"{access.Names.Template}\"", StringComparison.Ordinal)
+            || NamesFirstTemplate(failure.InnerException));
 
     private string QuoteCreation()
     {

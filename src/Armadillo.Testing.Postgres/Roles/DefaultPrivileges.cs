@@ -21,7 +21,7 @@ internal static class DefaultPrivileges
     }
 
     /// <summary>
-    /// Finds the roles that have created nothing, with an object whose privileges would differ if they had created it. A dump has both
+    /// Finds the roles that own no object of a kind, with one whose privileges would differ if they had created it. A dump has both
     /// the defaults and the resulting grants, and so gets no warning.
     /// </summary>
     private static string BuildQuery(PostgresNames names) => $"""
@@ -34,7 +34,8 @@ internal static class DefaultPrivileges
                 FROM pg_proc WHERE oid >= 16384 AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
         SELECT pg_get_userbyid(defaclrole)::text, min(name)
         FROM pg_default_acl JOIN objects ON kind = defaclobjtype::text AND defaclnamespace IN (0, space)
-        WHERE pg_get_userbyid(owner) = {SqlText.Literal(names.User)} AND defaclrole NOT IN (SELECT owner FROM objects)
+        WHERE pg_get_userbyid(owner) = {SqlText.Literal(names.User)}
+            AND (defaclrole, kind) NOT IN (SELECT owner, kind FROM objects)
             AND (EXISTS (
                     SELECT grantee, privilege_type FROM aclexplode(defaclacl) WHERE grantee NOT IN (defaclrole, owner)
                     EXCEPT SELECT grantee, privilege_type FROM aclexplode(acl))

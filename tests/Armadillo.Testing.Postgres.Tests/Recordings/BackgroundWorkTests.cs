@@ -37,45 +37,10 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
         }
     }
 
-    [Fact]
-    public async Task A_connection_that_is_leaked_beside_a_worker_is_found_or_gets_a_warning()
-    {
-        await using var source = NpgsqlDataSource.Create(database.ConnectionString);
-        await using var leaked = source.CreateConnection();
-        using var end = new CancellationTokenSource();
-        var polling = Task.CompletedTask;
-
-        var sent = await database.RecordRequestsAsync(async () =>
-        {
-            await leaked.OpenAsync();
-            await RunAsync(leaked, Order);
-            await _worker.RunAsync(PollOnceAsync);
-            polling = _worker.RunAsync(PollAsync);
-        });
-        await end.CancelAsync();
-        await polling;
-
-        // The proof needs a request of the worker within half a second.
-        var outcome = Record.Exception(sent.AssertNothingLeftOpen)?.Message ?? Assert.Single(sent.Content.Context.Warnings.Printed);
-        Assert.Matches("not returned 1 of its connections|a background worker may hold it", outcome);
-
-        async Task PollAsync()
-        {
-            while (!end.IsCancellationRequested)
-            {
-                await PollOnceAsync();
-            }
-        }
-
-        async Task PollOnceAsync()
-        {
-            await using var command = source.CreateCommand("SELECT pg_sleep(0.02)");
-            await command.ExecuteNonQueryAsync();
-        }
-    }
-
-    [Fact]
-    public async Task A_connection_that_a_worker_keeps_fails_no_action()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Beside_a_worker_only_a_connection_that_stays_in_use_gets_a_warning(bool isKept)
     {
         await using var source = NpgsqlDataSource.Create(database.ConnectionString);
         await using var kept = source.CreateConnection();
@@ -88,11 +53,12 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
             {
                 await kept.OpenAsync();
                 await RunAsync(kept, "SELECT 1");
+                await (isKept ? Task.CompletedTask : kept.CloseAsync());
             });
         });
 
         sent.AssertNothingLeftOpen();
-        Assert.Contains("a background worker may hold it", Assert.Single(sent.Content.Context.Warnings.Printed), StringComparison.Ordinal);
+        Assert.Equal(isKept, sent.Content.Context.Warnings.Printed.Any(text => text.Contains("worker may hold", StringComparison.Ordinal)));
     }
 
     [Fact]

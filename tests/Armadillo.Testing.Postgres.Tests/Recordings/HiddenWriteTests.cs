@@ -14,6 +14,7 @@ public sealed class HiddenWriteTests(TestDatabase database) : IClassFixture<Stri
     [InlineData($"{Deletion} SELECT count(*) FROM gone", null, true)]
     [InlineData($"{Deletion} SELECT (SELECT max(id) FROM gone)", null, true)]
     [InlineData($"{Deletion} SELECT id FROM gone WHERE id < 3", 2L, true)]
+    [InlineData($"{Deletion} SELECT coalesce(max(id), 0) FROM gone", 1L, true)]
     [InlineData($"{Deletion} INSERT INTO orders SELECT id FROM gone", 5L, true)]
     [InlineData("WITH few AS (SELECT id FROM orders FOR UPDATE) SELECT count(*) FROM few", 1L, false)]
     public async Task The_count_of_a_writing_CTE_is_right_or_gets_a_warning(string sql, long? count, bool warns)
@@ -33,11 +34,14 @@ public sealed class HiddenWriteTests(TestDatabase database) : IClassFixture<Stri
     [InlineData($"LANGUAGE plpgsql AS 'BEGIN IF false THEN NULL; {Update} END IF; RETURN 1; END'", "warns")]
     [InlineData("LANGUAGE sql AS 'SELECT 1'", "warns")]
     [InlineData("LANGUAGE sql STABLE AS 'SELECT 1'", "passes")]
-    public async Task A_function_in_a_write_is_counted_or_named(string definition, string outcome)
+    [InlineData($"LANGUAGE sql AS '{Update} SELECT 1'", "warns", "INSERT INTO orders VALUES (coalesce(7, next_number()))")]
+    [InlineData($"LANGUAGE sql AS '{Update} SELECT 1'", "warns", "UPDATE orders SET id = next_number()")]
+    public async Task A_function_in_a_write_is_counted_or_named(
+        string definition, string outcome, string write = "INSERT INTO orders (id) VALUES (next_number())")
     {
         await database.ExecuteAsync("CREATE TABLE counters (n int)");
         await database.ExecuteAsync($"DO $$ BEGIN EXECUTE $f$CREATE FUNCTION next_number() RETURNS int {definition}$f$; END $$");
-        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync("INSERT INTO orders (id) VALUES (next_number())"));
+        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(write));
 
         sent.AssertExactly(1, Requests.Writing("orders"));
         Assert.Empty(sent.Content.Context.Warnings.Printed);

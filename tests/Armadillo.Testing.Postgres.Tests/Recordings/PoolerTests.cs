@@ -1,4 +1,3 @@
-using Armadillo.Testing.Postgres.Tests.FailurePoints;
 using Armadillo.Testing.Recordings;
 using Armadillo.Testing.Recordings.Results;
 using Npgsql;
@@ -6,7 +5,7 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Tests.Recordings;
 
 [Needs("pgbouncer")]
-public sealed class PoolerTests(ObservedBank bank, TestDatabase database) : IClassFixture<ObservedBank>
+public sealed class PoolerTests(PoolerTests.Pooled bank, TestDatabase database) : IClassFixture<PoolerTests.Pooled>
 {
     [Fact]
     public async Task A_leaked_connection_to_PgBouncer_is_found()
@@ -30,5 +29,12 @@ public sealed class PoolerTests(ObservedBank bank, TestDatabase database) : ICla
         await connection.OpenAsync();
 
         Assert.Contains("has Options, which PgBouncer ignores", SpecFixture.ReadWarnings(bank.Topology), StringComparison.Ordinal);
+    }
+
+    /// <summary>Beside the application of another class, a leak behind the pooler would get only a warning.</summary>
+    [ObserveConnections]
+    public sealed class Pooled : PostgresFixture
+    {
+        protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true };
     }
 }

@@ -124,9 +124,21 @@ public sealed class ApplicationUserTests : ServerTestBase
         Assert.Equal("tea", await QueryAsync(server.OwnerConnectionString, "SELECT pairs -> 'kind' FROM tags"));
         const string Ids = """SELECT concat(array_agg("Id" ORDER BY "Id"), nextval('blocks')) FROM "Product" """;
         Assert.Equal("{1,2}11", await QueryAsync(server.OwnerConnectionString, Ids));
-        Assert.Contains("all have run twice", SpecFixture.ReadWarnings(server.Topology), StringComparison.Ordinal);
+        Assert.Contains("all have run again", SpecFixture.ReadWarnings(server.Topology), StringComparison.Ordinal);
         await using var copy = await server.CreateDatabaseAsync();
         Assert.Equal(1, await copy.Owner.ExecuteScalarAsync<long>("SELECT count(*) FROM tags"));
+    }
+
+    [Fact]
+    public async Task A_code_migration_may_keep_the_address_of_its_first_run()
+    {
+        string? kept = null;
+        var seed = SqlMigration.FromCode("seed", (address, _) => QueryAsync(kept ??= $"{address};Pooling=false", "DELETE FROM notes"));
+        var spec = CreateSpec("SELECT");
+
+        await using var server = await StartAsync(spec with { Migrations = [.. spec.Migrations, seed] });
+
+        Assert.Equal(0L, await QueryAsync(server.OwnerConnectionString, Count));
     }
 
     [Fact]
@@ -137,7 +149,8 @@ public sealed class ApplicationUserTests : ServerTestBase
             ALTER DEFAULT PRIVILEGES FOR ROLE postgres GRANT DELETE ON TABLES TO "Shop's app";
             ALTER DEFAULT PRIVILEGES FOR ROLE dumper GRANT SELECT ON TABLES TO support;
             ALTER DEFAULT PRIVILEGES FOR ROLE definer REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC;
-            CREATE FUNCTION f() RETURNS int RETURN 1
+            CREATE FUNCTION f() RETURNS int RETURN 1;
+            CREATE FUNCTION g() RETURNS int RETURN 1; ALTER FUNCTION g OWNER TO postgres
             """));
 
         var warnings = SpecFixture.ReadWarnings(server.Topology);

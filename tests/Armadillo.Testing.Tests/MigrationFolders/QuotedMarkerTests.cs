@@ -9,7 +9,7 @@ namespace Armadillo.Testing.Tests.MigrationFolders;
 
 public sealed class QuotedMarkerTests
 {
-    private const string Down = "\n-- migrate:down\nDROP TABLE t; SELECT 'gone';\n";
+    private const string Down = "\n-- migrate:down\nDROP TABLE t; SELECT 1 end; -- it's gone\n";
 
     [Theory]
     [InlineData(false, "INSERT INTO t VALUES ('a\n-- +goose Up\nb\n-- +goose Down\nc');")]
@@ -21,6 +21,10 @@ public sealed class QuotedMarkerTests
     [InlineData(true, "# it's a page\nINSERT INTO t VALUES ('it\\'s\n-- migrate:down\n', \"\n-- //@UNDO\n\");")]
     [InlineData(true, "DELIMITER $$\nCREATE PROCEDURE p() BEGIN IF a THEN DO 1; END IF;\n-- migrate:down\nDO 2; END$$\nDELIMITER ;")]
     [InlineData(true, "CREATE TRIGGER a BEFORE INSERT ON t FOR EACH ROW SET NEW.begin = 1; BEGIN; COMMIT")]
+    [InlineData(true, "--the user's table\nCREATE TABLE t (id int);")]
+    [InlineData(true, "CREATE TABLE event (begin datetime);")]
+    [InlineData(true, "CREATE PROCEDURE p() BEGIN SELECT CASE WHEN a THEN 1 END FOR UPDATE; SELECT 1 AS end;\n-- migrate:down\nDO 2; END")]
+    [InlineData(false, "SELECT E'a'\n'it\\'s';")]
     [InlineData(false, "SET standard_conforming_strings = off; SELECT 'it\\'s'")]
     [InlineData(false, "COPY t FROM stdin;\nrow without an end")]
     public void Only_a_marker_outside_of_strings_bodies_and_data_counts(bool hasBackticks, string up)
@@ -33,6 +37,7 @@ public sealed class QuotedMarkerTests
     [Theory]
     [InlineData("INSERT INTO t VALUES ('it\\'s');\n-- migrate:down\nDELETE FROM t WHERE a = 'it\\'s';")]
     [InlineData("DELIMITER $$\nSELECT 1 $$ SELECT 2 $$\n-- migrate:down\nDELETE FROM t $$")]
+    [InlineData("-- migrate:up\nSELECT 'a;\n-- migrate:down\nDELETE FROM t; SELECT ';")]
     [InlineData("SELECT 'unclosed;\n-- migrate:down\nDELETE FROM t;")]
     public void Where_the_quotes_are_in_doubt_a_marker_counts(string sql) =>
         Assert.DoesNotContain("DELETE", MigrationFiles.RemoveDownPart(sql), StringComparison.Ordinal);

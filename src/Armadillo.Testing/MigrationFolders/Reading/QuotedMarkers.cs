@@ -52,21 +52,31 @@ internal static partial class QuotedMarkers
     private static HashSet<int> FindQuoted(string text, List<int> positions, SqlQuoting quoting)
     {
         var quoted = new HashSet<int>();
-        var next = 0;
-        var scanner = new Scanner(text, quoting);
-        foreach (var (start, end) in scanner.ListQuotedRanges())
+        var (next, lastUnsure) = (0, -1);
+        var scanner = new QuotedRanges(text, quoting);
+        foreach (var range in scanner.List())
         {
-            for (; next < positions.Count && positions[next] < end; next++)
+            for (; next < positions.Count && positions[next] < range.End; next++)
             {
-                if (positions[next] >= start)
+                if (positions[next] >= range.Start)
                 {
                     quoted.Add(positions[next]);
+                    lastUnsure = range.HasDistinctEnds || !IsDown(positions[next]) ? lastUnsure : positions[next];
                 }
             }
         }
 
-        return scanner.HasUnclosedQuote ? [] : quoted;
+        // A file with an up section that would lose its last down marker is more likely misread than without a down section.
+        var visible = positions.FindAll(position => !quoted.Contains(position));
+        var losesDownSection = lastUnsure >= 0 && visible.FindLastIndex(position => position < lastUnsure) is >= 0 and var before
+            && !IsDown(visible[before]) && !visible.Exists(position => position > lastUnsure && IsDown(position));
+        return scanner.IsInDoubt || losesDownSection ? [] : quoted;
+
+        bool IsDown(int position) => !UpWord().IsMatch(text, position);
     }
+
+    [GeneratedRegex(@"\G--[ \t-]*(migrate:|\+\w+[ \t]+|!)?up", ScriptText.MarkerOptions)]
+    private static partial Regex UpWord();
 
     [GeneratedRegex(
         @"(^|(?<=\r))[ \t]*(?<hyphens>--)[ \t-]*"
@@ -79,116 +89,4 @@ internal static partial class QuotedMarkers
 
     [GeneratedRegex(@"`|\\'|#|^\s*DELIMITER\s", ScriptText.MarkerOptions)]
     private static partial Regex BackticksSign();
-
-    [GeneratedRegex(@"\A\\copy\s.*\sfrom\s+stdin\b", ScriptText.MarkerOptions)]
-    private static partial Regex CopyCommand();
-
-    [GeneratedRegex(@"^\\\.\r?$", ScriptText.MarkerOptions)]
-    private static partial Regex CopyEnd();
-
-    /// <summary>Follows the statements of a script far enough to know where its data and its bodies are.</summary>
-    private sealed class Scanner(string text, SqlQuoting quoting)
-    {
-        private int _position;
-        private string _firstWord = "";
-        private string _previousWord = "";
-        private bool _readsInput;
-        private bool _definesRoutine;
-        private int _blockDepth;
-        private int _bodyStart;
-
-        public bool HasUnclosedQuote { get; private set; }
-
-        /// <summary>Returns the ranges in ascending order.</summary>
-        public IEnumerable<(int Start, int End)> ListQuotedRanges()
-        {
-            while (_position < text.Length)
-            {
-                if (ReadNext() is { } range)
-                {
-                    yield return range;
-                }
-            }
-
-            HasUnclosedQuote |= _blockDepth > 0;
-        }
-
-        private (int Start, int End)? ReadNext()
-        {
-            var start = _position;
-            if (text[start] == '\\' && quoting == SqlQuoting.DollarQuotes)
-            {
-                // A command of psql ends with its line.
-                SkipLine();
-                return CopyCommand().IsMatch(text.AsSpan(start.._position)) ? ReadCopyData() : null;
-            }
-
-            var token = SqlLexer.Read(text, start, quoting);
-            _position = token.End;
-            HasUnclosedQuote |= token is { IsUnclosed: true, Kind: not SqlTokenKind.Comment };
-            switch (token.Kind)
-            {
-                case SqlTokenKind.String or SqlTokenKind.QuotedName:
-                    return _blockDepth == 0 ? (start, token.End) : null;
-                case SqlTokenKind.Word when start == 0 || text[start - 1] is not ('.' or '@'):
-                    return ReadWord(start);
-                case SqlTokenKind.Symbol when text[start] == ';':
-                    return EndStatement();
-                default:
-                    return null;
-            }
-        }
-
-        private (int Start, int End)? ReadWord(int start)
-        {
-            // A delimiter such as $$ may follow END without a space.
-            var (previous, word) = (_previousWord, text[start.._position].TrimEnd('$').ToUpperInvariant());
-            _previousWord = word;
-            _firstWord = _firstWord.Length == 0 ? word : _firstWord;
-            _readsInput |= (_firstWord, previous, word) is ("COPY", "FROM", "STDIN");
-            _definesRoutine |= _firstWord is "CREATE" or "DELIMITER" && word is "FUNCTION" or "PROCEDURE" or "TRIGGER" or "EVENT";
-            var beginsBlock = quoting == SqlQuoting.Backticks ? word == "BEGIN" : (previous, word) is ("BEGIN", "ATOMIC");
-            if ((beginsBlock && (_definesRoutine || _blockDepth > 0)) || (_blockDepth > 0 && word == "CASE" && previous != "END"))
-            {
-                _bodyStart = _blockDepth++ == 0 ? start : _bodyStart;
-            }
-            else if (_blockDepth > 0 && word == "END" && !EndsLoopOrCondition() && --_blockDepth == 0)
-            {
-                return (_bodyStart, _position);
-            }
-
-            return null;
-        }
-
-        private bool EndsLoopOrCondition()
-        {
-            var start = ScriptText.FindCode(text, _position);
-            var end = start < text.Length ? SqlLexer.Read(text, start, quoting).End : start;
-            return text[start..end].ToUpperInvariant() is "IF" or "LOOP" or "WHILE" or "REPEAT" or "FOR";
-        }
-
-        private (int Start, int End)? EndStatement()
-        {
-            var readsInput = _readsInput && quoting == SqlQuoting.DollarQuotes;
-            (_firstWord, _previousWord, _readsInput, _definesRoutine) = ("", "", false, false);
-            if (!readsInput)
-            {
-                return null;
-            }
-
-            SkipLine();
-            return ReadCopyData();
-        }
-
-        /// <summary>Without the line that ends the data, a marker may be what ends it.</summary>
-        private (int Start, int End)? ReadCopyData()
-        {
-            var start = _position;
-            var end = CopyEnd().Match(text, start);
-            _position = end.Success ? end.Index + end.Length : text.Length;
-            return end.Success ? (start, _position) : null;
-        }
-
-        private void SkipLine() => _position = text.IndexOf('\n', _position) is >= 0 and var end ? end : text.Length;
-    }
 }

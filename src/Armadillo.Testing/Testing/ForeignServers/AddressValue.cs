@@ -25,6 +25,12 @@ internal sealed partial class AddressValue
         "WorkstationID", "PacketSize", "HostNameInCertificate", "ColumnEncryptionSetting", "Driver", "Provider",
     ];
 
+    private static readonly string[] _keywordsThatSqlServerLacks = ["Host", "Port", "Username", "SslMode", "SearchPath", "CharSet"];
+
+    /// <summary>With that driver among the dependencies, a string that it would accept needs no other explanation.</summary>
+    private static readonly bool _hasSqlServerDriver =
+        $"{AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")}".Contains(".Data.SqlClient.dll", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>The default ports of SQL Server, Oracle, Firebird, MySQL, PostgreSQL, ClickHouse and Db2.</summary>
     private static readonly int?[] _databasePorts = [1433, 1521, 3050, 3306, 5432, 8123, 8443, 9000, 50000];
 
@@ -88,9 +94,14 @@ internal sealed partial class AddressValue
 
         AddHosts(hosts, HostAndPort.ParsePort(_keywords.GetValueOrDefault("Port")));
 
+        var keywords = _keywords.Keys.Select(keyword => keyword.Replace(" ", "", StringComparison.Ordinal)).ToList();
+        if (keywords.Intersect(_keywordsThatSqlServerLacks, StringComparer.OrdinalIgnoreCase).Any())
+        {
+            return;
+        }
+
         // Only SQL Server writes a port after a comma, and sa is its administrator.
-        var keywords = _keywords.Keys.Select(keyword => keyword.Replace(" ", "", StringComparison.Ordinal));
-        _isForSqlServer = keywords.Intersect(_sqlServerKeywords, StringComparer.OrdinalIgnoreCase).Any()
+        _isForSqlServer = keywords.Intersect(_sqlServerKeywords, StringComparer.OrdinalIgnoreCase).Any() || _hasSqlServerDriver
             || HostAndPort.ParsePort(hosts.Split(',').ElementAtOrDefault(1)) is not null
             || _userKeywords.Any(keyword => _keywords.GetValueOrDefault(keyword) is "sa" or "SA");
     }

@@ -8,7 +8,7 @@ public interface ITlsReader
 {
     /// <summary>
     /// The PEM files in the server's data directory with which the link identifies itself: first those of the server, then those that its
-    /// clients may use. If it cannot read the server's files, the link uses a self-signed certificate.
+    /// clients may use and those of their authority. Without the server's files, the link uses a self-signed certificate.
     /// </summary>
     IReadOnlyList<(string Certificate, string Key)> CertificateFiles { get; }
 

@@ -14,6 +14,9 @@ internal sealed class ActionRecorder : IDisposable
     /// <summary>Work that has not shown its origin by then stays in the recording, as that of an unknown caller.</summary>
     private static readonly TimeSpan _workerTimeout = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>A connection that may be somebody else's costs only a warning, which is worth no longer wait.</summary>
+    private static readonly TimeSpan _doubtTimeout = TimeSpan.FromMilliseconds(100);
+
     private static readonly TimeSpan _workerInterval = TimeSpan.FromMilliseconds(2);
 
     private readonly TopologyLinks _links;
@@ -92,9 +95,9 @@ internal sealed class ActionRecorder : IDisposable
         _senders.Dispose();
     }
 
-    private static async Task WaitWhileAsync(Func<bool> isWaiting)
+    private static async Task WaitWhileAsync(Func<bool> isWaiting, TimeSpan? timeout = null)
     {
-        var deadline = Deadline.After(_workerTimeout, TimeProvider.System);
+        var deadline = Deadline.After(timeout ?? _workerTimeout, TimeProvider.System);
         while (isWaiting() && !deadline.HasPassed)
         {
             await Task.Delay(_workerInterval, TimeProvider.System).ConfigureAwait(false);
@@ -158,31 +161,23 @@ internal sealed class ActionRecorder : IDisposable
     {
         var requests = ListAttributedRequests().Where(request => request.Sender.Origin != WorkOrigin.Background)
             .Select(request => request.Observed).ToList();
+        var mayRelease = hasApplication || ListConnections().Exists(connection => !connection.Target.IsForTests);
         if (HasLeak())
         {
             await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
-            if (HasLeak() && (hasApplication || ListConnections().Exists(connection => !connection.Target.IsForTests)))
+            if (HasLeak() && mayRelease)
             {
                 await WaitWhileAsync(HasLeak).ConfigureAwait(false);
             }
         }
 
-        if (_connections.MayWorkerHoldConnections)
-        {
-            _connections.CountBesideWorkers();
-            await WaitWhileAsync(() => !_connections.HasCountedBesideWorker).ConfigureAwait(false);
-
-            // Another worker may have taken a connection that the action has returned, and is about to use it.
-            await ClientThreads.WaitUntilIdleAsync(_workerTimeout).ConfigureAwait(false);
-            _connections.HasUsageGrown();
-        }
-
+        await WaitWhileAsync(() => !_connections.HasLeak && _connections.HasUsageGrown(), _doubtTimeout).ConfigureAwait(false);
         _leaks = _connections.Decide();
 
         bool HasLeak()
         {
             _openRequests = _links.Invoke(() => OpenTransactions.Find(requests, _observer.NearbyTransactionRequests)) ?? [];
-            return _connections.HasUsageGrown() || _openRequests.Count > 0;
+            return (_connections.HasUsageGrown() && _connections.HasLeak) || _openRequests.Count > 0;
         }
     }
 

@@ -21,13 +21,8 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
     /// <summary>The least usage since the end of the action. A leak lasts, unlike the work of a poller.</summary>
     private PoolUsage? _least;
 
-    /// <summary>The most connections that were in use while a worker was sending a request; null until one has done so.</summary>
-    private long? _usedBesideWorker;
-
-    /// <summary>Whether more connections are in use than before, and a worker may hold them.</summary>
-    public bool MayWorkerHoldConnections => observer.Users.HasSeenWorker && _least?.Recorded > _initial?.Recorded;
-
-    public bool HasCountedBesideWorker => links.Invoke(() => _usedBesideWorker is not null);
+    /// <summary>Whether more connections are in use than before, and only the action can hold them.</summary>
+    public bool HasLeak => !observer.Users.HasSeenWorker && _least?.Recorded > _initial?.Recorded;
 
     public void Start()
     {
@@ -54,17 +49,12 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
         return least.Recorded > initial.Recorded || least.Unidentified > initial.Unidentified;
     }
 
-    /// <summary>From now on, reads the counters whenever a worker is known to hold a connection.</summary>
-    public void CountBesideWorkers() => links.Invoke(() => observer.Users.OnWorkerRequest = CountBesideWorker);
-
     public ConnectionLeaks Decide() => links.Invoke(() => Decide(links.Taps.FindAll(observer.Covers))) ?? ConnectionLeaks.None;
 
     public void Dispose() => _pools.Dispose();
 
     private static bool IsBusy(ConnectionTap connection) =>
         connection.Pending is not null || connection.Observation.Transaction is not null;
-
-    private void CountBesideWorker() => _usedBesideWorker = Math.Max(_usedBesideWorker ?? 0, _pools.Read()?.Recorded ?? 0);
 
     private ConnectionLeaks Decide(List<ConnectionTap> open)
     {
@@ -74,20 +64,13 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
         }
 
         var users = observer.Users;
-        var added = least.Recorded - initial.Recorded;
-        if (users.HasSeenWorker)
+        if (HasLeak)
         {
-            // The counters do not say who holds a connection. Only what exceeds all that the workers can hold is the action's.
-            var most = Math.Max(least.Recorded, _usedBesideWorker ?? 0);
-            added = Math.Min(added, most - initial.Recorded - open.Count(users.MayBeOfWorker));
+            return new ConnectionLeaks(least.Recorded - initial.Recorded);
         }
 
-        if (added > 0)
-        {
-            return new ConnectionLeaks(added);
-        }
-
-        // A connection that a worker was using at the start hides a leak when it is returned.
+        // The counters do not say who holds a connection, and taking one from a pool sends nothing.
+        // One that a worker was using at the start also hides a leak when it is returned.
         var lastingAtStart = Math.Max(0, initial.Recorded - _initialBusyCount);
         if (users.HasSeenWorker && least.Recorded > lastingAtStart)
         {
@@ -122,12 +105,13 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
 
         // A driver that reports only changes says nothing about a connection that the test has opened earlier.
         var isEarlier = _earlierConnections.Contains(connection) && observer.Users.IsTraced(connection);
-        if ((isEarlier && _pools.HasCounter(driver)) || _pools.HasReported(driver))
+        var mayHaveOtherDriver = driver.OtherSourceNames.Count > 0 && observer.Users.HasOnlyUntracedCommands(connection);
+        if ((isEarlier && _pools.HasCounter(driver)) || (_pools.HasReported(driver) && !mayHaveOtherDriver))
         {
             return null;
         }
 
         var remedy = driver.CountersSince is { } version ? $"{driver.SourceName} {version} or later" : driver.SourceName;
-        return $"the client of {target.Server} reports no pool. Use {remedy}, with pooling.";
+        return $"no counter is known to cover an open connection to {target.Server}. Use {remedy}, with pooling.";
     }
 }

@@ -60,7 +60,7 @@ internal sealed class RecordingObserver(RecordingScope scope, CallSiteTracker se
         var isInScope = HasDatabase(observed.Database) || observed.Request.FurtherDatabases.Any(HasDatabase);
         if (isInScope)
         {
-            Users.Note(connection, sender.Origin, IsRecording);
+            Users.Note(connection, sender.Origin, IsRecording, isCommand: observed.Request.Kind != RequestKind.Session);
         }
 
         if (!isInScope && IsRecording && sender.Origin != WorkOrigin.Background)

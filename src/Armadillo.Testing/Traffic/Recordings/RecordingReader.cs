@@ -158,7 +158,7 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
             TransactionEntries = siblings ?? (IReadOnlyList<SentRequest>)[],
             Duration = isAnswered ? Stopwatch.GetElapsedTime(observed.ArrivalTimestamp, outcome.Answered.ResponseTimestamp) : null,
             Site = sender.Site,
-            Calls = CallsInWrite.Find(observed, statement, context.Functions),
+            Calls = CallsInWrite.Find(observed, statement, outcome.Outcomes[position].RowCount, context.Functions),
             CteRowCount = WritingCtes.Judge(statement),
             CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction && statement.Roles != StatementRoles.Binding,
             IsAcknowledgement = statement.Roles == StatementRoles.Acknowledgement,

@@ -51,7 +51,7 @@ internal static class WritingCtes
 
         var from = query.Skip(columns.Count + 1).TakeWhile(word => word != "ORDER").ToList();
         var isOneToOne = writers is [var writer] && from is [_] or [_, _] or [_, "AS", _] && from[0] == writer
-            && !query.Exists(word => word is "DISTINCT" or "LIMIT" or "OFFSET" or "FETCH");
+            && !columns.Contains("(") && !query.Exists(word => word is "DISTINCT" or "LIMIT" or "OFFSET" or "FETCH");
         return isOneToOne ? CteRowCount.Right : CteRowCount.Doubtful;
     }
 

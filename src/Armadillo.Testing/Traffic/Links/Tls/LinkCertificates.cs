@@ -12,16 +12,53 @@ internal sealed class LinkCertificates(string dataDirectory)
 {
     private static readonly Lazy<SslStreamCertificateContext> _selfSigned = new(CreateSelfSigned);
 
-    private readonly Dictionary<string, SslStreamCertificateContext?> _loaded = [];
+    private readonly Dictionary<(string Certificate, DateTime Written), SslStreamCertificateContext?> _loaded = [];
+
+    /// <summary>The copies of clients' certificates, by the thumbprints of the originals.</summary>
+    private readonly Dictionary<string, SslStreamCertificateContext?> _copies = [];
 
     public static SslStreamCertificateContext SelfSigned => _selfSigned.Value;
 
     public SslStreamCertificateContext GetForServer(IReadOnlyList<(string Certificate, string Key)> files) =>
         Load(files[0]) ?? SelfSigned;
 
-    /// <summary>Returns the certificate that a client has presented, with its key; null if the key is unknown.</summary>
-    public SslStreamCertificateContext? FindForClient(IReadOnlyList<(string Certificate, string Key)> files, X509Certificate presented) =>
-        files.Select(Load).FirstOrDefault(known => known?.TargetCertificate.Equals(presented) == true);
+    /// <summary>Returns the certificate that a client has presented, or a copy with a key of ours; null if neither is possible.</summary>
+    public SslStreamCertificateContext? FindForClient(IReadOnlyList<(string Certificate, string Key)> files, X509Certificate presented)
+    {
+        var known = files.Select(Load).OfType<SslStreamCertificateContext>().ToList();
+        if (known.Find(context => context.TargetCertificate.Equals(presented)) is { } same)
+        {
+            return same;
+        }
+
+        using var original = new X509Certificate2(presented);
+        if (!_copies.TryGetValue(original.Thumbprint, out var copy))
+        {
+            var issuer = known.Select(context => context.TargetCertificate).FirstOrDefault(candidate => HasIssued(candidate, original));
+            copy = _copies[original.Thumbprint] = issuer is null ? null : CreateCopy(original, issuer);
+        }
+
+        return copy;
+    }
+
+    private static bool HasIssued(X509Certificate2 issuer, X509Certificate2 certificate)
+    {
+        using var chain = new X509Chain { ChainPolicy = TlsBridge.CreateChainPolicy() };
+        chain.ChainPolicy.CustomTrustStore.Add(issuer);
+        return chain.Build(certificate);
+    }
+
+    /// <summary>A server may require the subject and the issuer of a client's certificate.</summary>
+    private static SslStreamCertificateContext CreateCopy(X509Certificate2 original, X509Certificate2 issuer)
+    {
+        using var key = RSA.Create(2048);
+        using var issuerKey = issuer.GetRSAPrivateKey()!;
+        var request = new CertificateRequest(original.SubjectName, key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        var signer = X509SignatureGenerator.CreateForRSA(issuerKey, RSASignaturePadding.Pkcs1);
+        using var copy = request.Create(issuer.SubjectName, signer, original.NotBefore, original.NotAfter, original.SerialNumberBytes.Span);
+        using var withKey = copy.CopyWithPrivateKey(key);
+        return CreateContext(withKey);
+    }
 
     private static SslStreamCertificateContext CreateSelfSigned()
     {
@@ -39,7 +76,9 @@ internal sealed class LinkCertificates(string dataDirectory)
 
     private SslStreamCertificateContext? Load((string Certificate, string Key) files)
     {
-        if (_loaded.TryGetValue(files.Certificate, out var context))
+        // A test may replace the files, and restart the server.
+        var version = (files.Certificate, File.GetLastWriteTimeUtc(Path.Combine(dataDirectory, files.Certificate)));
+        if (_loaded.TryGetValue(version, out var context))
         {
             return context;
         }
@@ -55,6 +94,6 @@ internal sealed class LinkCertificates(string dataDirectory)
             // An engine in a virtual machine keeps the directory, so no client can have its files either.
         }
 
-        return _loaded[files.Certificate] = context;
+        return _loaded[version] = context;
     }
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Links;
@@ -19,6 +20,14 @@ internal sealed class TlsBridge(
 {
     private const int MaxRecordLength = 16 * 1024;
 
+    /// <summary>What current servers offer with an RSA key. The default of .NET on Linux lacks ChaCha20 for TLS 1.2.</summary>
+    private static readonly TlsCipherSuite[] _cipherSuites =
+    [
+        TlsCipherSuite.TLS_AES_128_GCM_SHA256, TlsCipherSuite.TLS_AES_256_GCM_SHA384, TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256,
+        TlsCipherSuite.TLS_AES_128_CCM_SHA256, TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
+        TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, TlsCipherSuite.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256,
+    ];
+
     /// <summary>What the client has sent while it is undecided whether it asks for TLS; null afterwards.</summary>
     private ArrayBufferWriter<byte>? _firstBytes = new();
 
@@ -27,11 +36,20 @@ internal sealed class TlsBridge(
 
     private bool _isClosed;
 
+    /// <summary>Trusts nothing and fetches nothing, which spares the thread of the links the machine's certificate store.</summary>
+    public static X509ChainPolicy CreateChainPolicy() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        RevocationMode = X509RevocationMode.NoCheck,
+        DisableCertificateDownloads = true,
+    };
+
     [SuppressMessage("Security", "CA5359", Justification = "The server behind the link verifies the client itself.")]
     public static SslServerAuthenticationOptions CreateServerOptions(SslStreamCertificateContext certificate) => new()
     {
         ServerCertificateContext = certificate,
         ClientCertificateRequired = true,
+        CipherSuitesPolicy = HostPlatform.IsLinux ? new CipherSuitesPolicy(_cipherSuites) : null,
         RemoteCertificateValidationCallback = static (_, _, _, _) => true,
         CertificateChainPolicy = CreateChainPolicy(),
         AllowTlsResume = false,
@@ -97,14 +115,6 @@ internal sealed class TlsBridge(
 
     public void OnClosed() => _isClosed = true;
 
-    /// <summary>Trusts nothing and fetches nothing, which spares the thread of the links the machine's certificate store.</summary>
-    private static X509ChainPolicy CreateChainPolicy() => new()
-    {
-        TrustMode = X509ChainTrustMode.CustomRootTrust,
-        RevocationMode = X509RevocationMode.NoCheck,
-        DisableCertificateDownloads = true,
-    };
-
     private void Decide(ReadOnlySpan<byte> firstBytes, bool hasEnded)
     {
         var length = hasEnded ? 0 : reader.MeasureTlsRequest(firstBytes);
@@ -139,13 +149,14 @@ internal sealed class TlsBridge(
         return new Session(transport, new SslStream(transport));
     }
 
-    /// <summary>The client comes first, because the server must get the same version of TLS and the same client certificate.</summary>
+    /// <summary>The client comes first, because the server must get the same version, cipher and client certificate.</summary>
     private async Task ConnectAsync(SslStream client, SslStream server)
     {
         var files = reader.CertificateFiles;
         await client.AuthenticateAsServerAsync(CreateServerOptions(certificates.GetForServer(files))).ConfigureAwait(false);
         var asClient = CreateClientOptions();
         asClient.EnabledSslProtocols = client.SslProtocol;
+        asClient.CipherSuitesPolicy = HostPlatform.IsLinux ? new CipherSuitesPolicy([client.NegotiatedCipherSuite]) : null;
         asClient.ClientCertificateContext = client.RemoteCertificate is { } presented ? certificates.FindForClient(files, presented) : null;
         await server.AuthenticateAsClientAsync(asClient).ConfigureAwait(false);
         _ = BreakOnFailureAsync(DecryptAsync(server, LinkDirections.Responses));

@@ -232,7 +232,6 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         Assert.Contains("MySQL's client program 'mysql' is not installed", error.Message, StringComparison.Ordinal);
     }
 
-    [ObserveConnections]
     private static async Task AssertThatAnIssuedCertificateLogsInAsync(MariaDbServer server, string address)
     {
         var (data, files) = (server.Instance.Directories.Data, server.Instance.Directories.Temporary);
@@ -249,5 +248,6 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         Assert.Equal("certified@%", await MariaDbQuery.RunAsync(login, "SELECT current_user()"));
     }
 
+    [ObserveConnections]
     private sealed class ObservedDumpedMySql : DumpedMySql;
 }

@@ -15,16 +15,20 @@ internal static partial class ServerCommandLine
     /// <c>--rpm</c>, the installer gives the PAM helper of the machine's own installation to the user.
     /// </summary>
     private const string MariaDbScript =
-        "if [ ! -d \"$0/mysql\" ]; then PATH=\"${4%/*}:$PATH\"; \"$2\" --no-defaults --datadir=\"$0\" "
+        InitialData.Check + "if [ ! -d \"$0/mysql\" ]; then PATH=\"${4%/*}:$PATH\"; "
+        + InitialData.Take + "\"$2\" --no-defaults --datadir=\"$0\" "
         + "--auth-root-authentication-method=normal --skip-test-db --skip-name-resolve --innodb-log-file-size=16M --loose-debug-no-sync "
-        + "--force --rpm --user=$(id -u) $3 >&2 || exit; set -- \"$@\" --init-file=\"$1\" $first; fi; "
-        + "shift 3; exec \"$@\" --user=$(id -u)";
+        + "--force --rpm --user=$(id -u) $3 >&2 || exit; "
+        + InitialData.Leave + "set -- \"$@\" --init-file=\"$1\" $first; fi; shift 3; exec \"$@\" --user=$(id -u)";
 
     /// <summary>Gets the data directory, the file with the users, the lock that a kill leaves, and the server's command line.</summary>
     private const string MySqlScript =
-        "users=$1; rm -f \"$2\"; shift 2; if [ ! -d \"$0/mysql\" ]; then \"$@\" --initialize-insecure --default-time-zone=SYSTEM "
-        + "--innodb-flush-method=nosync --user=$(id -u) || exit; set -- \"$@\" --init-file=\"$users\" $first; fi; "
-        + "exec \"$@\" --user=$(id -u)";
+        InitialData.Check + "users=$1; rm -f \"$2\"; shift 2; if [ ! -d \"$0/mysql\" ]; then "
+        + InitialData.Take + "\"$@\" --initialize-insecure --default-time-zone=SYSTEM "
+        + "--innodb-flush-method=nosync --user=$(id -u) || exit; "
+        + InitialData.Leave + "set -- \"$@\" --init-file=\"$users\" $first; fi; exec \"$@\" --user=$(id -u)";
+
+    private const string Installer = "mariadb-install-db";
 
     private static readonly string[] _commonOptions =
     [
@@ -76,8 +80,7 @@ internal static partial class ServerCommandLine
             ];
         }
 
-        const string Installer = "mariadb-install-db";
-        var installer = options.Image is null ? ProgramSearch.FindBeside(options.Executable, Installer) ?? Installer : Installer;
+        var installer = FindInstaller(options) ?? Installer;
         return
         [
             "-c", first + MariaDbScript, directories.Data, usersPath, installer,
@@ -85,6 +88,18 @@ internal static partial class ServerCommandLine
             executable, .. _commonOptions, .. _mariaDbOptions,
         ];
     }
+
+    /// <summary>Returns MariaDB's installer on this machine; null if it is missing, or the server is in an image.</summary>
+    public static string? FindInstaller(ServerOptions options) =>
+        options.Image is null ? ProgramSearch.FindBeside(options.Executable, Installer) : null;
+
+    /// <summary>Returns the script and the options with which a data directory is initialized, except for paths and addresses.</summary>
+    public static IEnumerable<string> DescribeInitialization(Product product, IReadOnlyList<string> arguments) => product.IsMySql
+        ? [MySqlScript, .. _commonOptions, .. _mySqlOptions, .. arguments]
+        : [MariaDbScript, .. arguments.Where(IsFixedAtInstallation)];
+
+    /// <summary>Returns the parameters that the script gets from the shell's arguments, without <c>$0</c>.</summary>
+    public static IEnumerable<string> GetParameters(IReadOnlyList<string> arguments) => arguments.Skip(3);
 
     /// <summary>Returns the product that a command line starts.</summary>
     public static Product GetProduct(IReadOnlyList<string> arguments) =>

@@ -45,21 +45,31 @@ internal sealed class ServerLaunch(ServerOptions options)
             CreateProtocol = () => new MariaDbProtocol { HasDefaultTls = HasDefaultTls },
             IsRoutineLogLine = static line => line.Contains(" [Note] ", StringComparison.Ordinal),
             Questions = answers => answers.Count == 0 ? questions : [],
-            Arguments = plan =>
-            [
-                .. ServerCommandLine.Create(
-                    GetProduct(plan),
-                    installed ?? plan.Answers[0].Output.Split('\n')[0],
-                    options,
-                    plan.Self.Directories,
-                    GetRootSecretPath(plan, UsersFile)),
-                .. TurnsTlsOff(plan) ? ["--skip-ssl"] : Array.Empty<string>(),
-                .. server.Arguments(plan),
-                $"--bind-address={plan.Self.ListenAddress}",
-            ],
-            Prepare = WriteFilesAsync,
+            Arguments = CreateArguments,
+            Prepare = async (plan, cancellationToken) =>
+            {
+                await WriteFilesAsync(plan, cancellationToken).ConfigureAwait(false);
+                if (FindCacheKey(plan, installed) is { } key)
+                {
+                    await new InitialData(plan.Self.Directories, options.CacheDirectory)
+                        .OfferAsync(key, ServerCommandLine.GetParameters(CreateArguments(plan)), cancellationToken).ConfigureAwait(false);
+                }
+            },
             Access = plan => CreateLogin(plan, options.User, options.Password ?? SecretFile.ReadPassword(plan)).ToAccess(options.Database),
         };
+
+        IReadOnlyList<string> CreateArguments(PlanContext plan) =>
+        [
+            .. ServerCommandLine.Create(
+                GetProduct(plan),
+                installed ?? plan.Answers[0].Output.Split('\n')[0],
+                options,
+                plan.Self.Directories,
+                GetRootSecretPath(plan, UsersFile)),
+            .. TurnsTlsOff(plan) ? ["--skip-ssl"] : Array.Empty<string>(),
+            .. server.Arguments(plan),
+            $"--bind-address={plan.Self.ListenAddress}",
+        ];
     }
 
     public ServerContext GetContext(Instance server)
@@ -75,6 +85,10 @@ internal sealed class ServerLaunch(ServerOptions options)
             CopyPrefix = options.Database.StartsWith("test_", StringComparison.OrdinalIgnoreCase) ? "copy_" : "test_",
         };
     }
+
+    /// <summary>Caches the data directory as it was before the first start.</summary>
+    public Task KeepInitialDataAsync(ServerContext server, CancellationToken cancellationToken) =>
+        new InitialData(server.Instance.Directories, options.CacheDirectory).KeepAsync(cancellationToken);
 
     /// <summary>Creates the main database and its user.</summary>
     public async Task CreateDatabaseAsync(ServerContext server, CancellationToken cancellationToken)
@@ -97,6 +111,24 @@ internal sealed class ServerLaunch(ServerOptions options)
     /// fails without TLS unless the client has an option for that. The link decrypts it there.
     /// </summary>
     private bool TurnsTlsOff(PlanContext plan) => plan.ObservesConnections && !GetProduct(plan).IsMySql && HasDefaultTls;
+
+    private string? FindCacheKey(PlanContext plan, string? installed)
+    {
+        var product = GetProduct(plan);
+        List<string?> programs = [.. plan.Answers.Select(answer => answer.Output)];
+        if (installed is null)
+        {
+            // An engine without the network of this machine may have other files too, and the script would copy in vain.
+            programs.Add(plan.Self.ListenAddress == "127.0.0.1" ? plan.Self.ImageId : null);
+        }
+        else
+        {
+            programs.Add(InitialData.IdentifyProgram(installed, mayBeScript: false));
+            programs.Add(product.IsMySql ? "" : InitialData.IdentifyProgram(ServerCommandLine.FindInstaller(options), mayBeScript: true));
+        }
+
+        return InitialData.FindKey(product, programs, options.Arguments);
+    }
 
     private string GetAdministrator(Instance server)
     {

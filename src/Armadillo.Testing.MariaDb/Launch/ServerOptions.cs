@@ -25,4 +25,7 @@ internal sealed class ServerOptions
     public required string? Password { get; init; }
 
     public required bool IsSuperuser { get; init; }
+
+    /// <summary>Where initialized data directories are cached; null for the user's cache directory.</summary>
+    public required string? CacheDirectory { get; init; }
 }

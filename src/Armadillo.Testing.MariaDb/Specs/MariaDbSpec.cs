@@ -198,6 +198,9 @@ public sealed record MariaDbSpec : ITopologySpec
     /// </summary>
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
+    /// <summary>Replaces the user's cache directory in the tests of the cache.</summary>
+    internal string? CacheDirectory { get; init; }
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
@@ -212,6 +215,7 @@ public sealed record MariaDbSpec : ITopologySpec
         }
 
         var existing = CreateLeaseRequest();
+        SeedStep[] cache = existing is null ? [CreateStep("cache", CreateLaunch().KeepInitialDataAsync)] : [];
         SeedStep[] timeZones = existing is null && (Image is not null || LoadTimeZones || FindNamedTimeZone() is not null)
             ? [CreateStep("time zones", LoadTimeZonesAsync)]
             : [];
@@ -234,6 +238,7 @@ public sealed record MariaDbSpec : ITopologySpec
             Instances = [existing is null ? CreateLaunch().CreateSpec() : ExistingServerLease.CreateSpec(Name, existing)],
             Seeds =
             [
+                .. cache,
                 .. timeZones,
                 .. database,
                 .. CreateMigrationSteps(),
@@ -363,6 +368,7 @@ public sealed record MariaDbSpec : ITopologySpec
         User = User ?? (Superuser == false ? DefaultName : ServerOptions.Root),
         Password = Password,
         IsSuperuser = Superuser ?? User is null or ServerOptions.Root,
+        CacheDirectory = CacheDirectory,
     });
 
     /// <summary>The names of environment variables are usually in upper case, which the server does not accept.</summary>

@@ -1,0 +1,135 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Launch;
+
+namespace Armadillo.Testing.MariaDb.Tests;
+
+/// <summary>A server takes its initialized data directory from the cache.</summary>
+public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
+{
+    private const string Accounts = "SELECT group_concat(user, '@', host ORDER BY user, host) FROM mysql.user";
+
+    private static readonly string _key = new('a', 32);
+
+    private string Cache => Path.Combine(Root, "cache");
+
+    [Fact]
+    [Slow]
+    [Needs("mysql")]
+    public async Task A_cached_MySQL_has_its_own_identity_keys_and_password()
+    {
+        var spec = new MariaDbSpec { Executable = Prerequisites.MySqlServer, CacheDirectory = Cache, LoadTimeZones = false };
+
+        await using var first = await KitTopology.StartAsync(spec with { User = "first" });
+        await using var second = await KitTopology.StartAsync(spec with { Password = "another" });
+
+        Assert.Equal((true, false), (HasInitialized(first), HasInitialized(second)));
+        Assert.NotEqual(await QueryAsync(first, "SELECT @@server_uuid"), await QueryAsync(second, "SELECT @@server_uuid"));
+        Assert.DoesNotContain("first", await QueryAsync(second, Accounts), StringComparison.Ordinal);
+        Assert.Equal(ListFiles(first), ListFiles(second));
+        Assert.All(["ca.pem", "server-key.pem", "private_key.pem"], name => Assert.NotEqual(Read(first, name), Read(second, name)));
+
+        static bool HasInitialized(KitTopology server) =>
+            server.Instance.Log.Tail(1000).Any(line => line.Text.Contains("Server Initialization", StringComparison.Ordinal));
+
+        static string Read(KitTopology server, string name) => File.ReadAllText(Path.Combine(server.Instance.Directories.Data, name));
+
+        static IEnumerable<string?> ListFiles(KitTopology server) =>
+            Directory.GetFileSystemEntries(server.Instance.Directories.Data).Select(Path.GetFileName).Order();
+    }
+
+    [Fact]
+    [Slow]
+    public async Task MariaDB_takes_the_cached_directory_unless_Adjust_has_changed_its_command_line()
+    {
+        // The directory of a database shows where the data comes from.
+        const string IsCached = "SELECT count(*) FROM information_schema.schemata WHERE schema_name = 'cached'";
+        var spec = new MariaDbSpec { CacheDirectory = Cache, LoadTimeZones = false };
+        await (await KitTopology.StartAsync(spec)).DisposeAsync();
+        var entry = Assert.Single(Directory.GetDirectories(Cache));
+        var marked = Path.Combine(Root, "marked");
+        Directory.Move(Path.Combine(entry, "data"), marked);
+        Directory.Delete(entry, recursive: true);
+        Directory.CreateDirectory(Path.Combine(marked, "cached"));
+        await new InitialDataCache(Cache).AddAsync(Path.GetFileName(entry), marked, CancellationToken.None);
+
+        await using var cached = await KitTopology.StartAsync(spec with { Arguments = ["--sql-mode=ANSI"] });
+        await using var adjusted = await KitTopology.StartAsync(spec with
+        {
+            Adjust = topology => topology with
+            {
+                Instances = [.. topology.Instances.Select(server => server with { Arguments = plan => [.. server.Arguments(plan), "-a"] })],
+            },
+        });
+
+        Assert.Equal(("1", "0"), (await QueryAsync(cached, IsCached), await QueryAsync(adjusted, IsCached)));
+        Assert.Equal(await QueryAsync(adjusted, Accounts), await QueryAsync(cached, Accounts));
+    }
+
+    [Theory]
+    [NeedsNoServer]
+    [InlineData("changed")]
+    [InlineData("shortened")]
+    [InlineData("file lost")]
+    [InlineData("directory lost")]
+    public async Task A_damaged_entry_is_removed(string damage)
+    {
+        var cache = new InitialDataCache(Cache);
+        var source = Directory.CreateDirectory(Path.Combine(Root, "source"));
+        source.CreateSubdirectory("empty");
+        await File.WriteAllTextAsync(Path.Combine(source.FullName, "ibdata1"), "");
+        await File.WriteAllTextAsync(Path.Combine(source.FullName, "mysql.ibd"), "pages\0");
+        await cache.AddAsync(_key, source.FullName, CancellationToken.None);
+        Assert.NotNull(await cache.TryRestoreAsync(_key, source.CreateSubdirectory("intact").FullName, CancellationToken.None));
+        var file = Path.Combine(Cache, _key, "data", "mysql.ibd");
+        Action change = damage switch
+        {
+            "changed" => () => File.WriteAllText(file, "Pages\0"),
+            "shortened" => () => File.WriteAllText(file, "pages"),
+            "file lost" => () => File.Delete(file),
+            _ => () => Directory.Delete(Path.Combine(Cache, _key, "data", "empty")),
+        };
+
+        change();
+
+        Assert.Null(await cache.TryRestoreAsync(_key, source.CreateSubdirectory("damaged").FullName, CancellationToken.None));
+        Assert.Empty(Directory.GetDirectories(Cache));
+    }
+
+    [Theory]
+    [NeedsNoServer]
+    [InlineData("--lower-case-table-names=1")]
+    [InlineData("--innodb_page_size=8k")]
+    public void An_option_of_the_initialization_has_its_own_entry(string option) => Assert.All(
+        [Product.MariaDb, Product.MySql],
+        product => Assert.NotEqual(InitialData.FindKey(product, ["server"], []), InitialData.FindKey(product, ["server"], [option])));
+
+    [Theory]
+    [NeedsNoServer]
+    [InlineData("--init-file=/schema.sql", false)]
+    [InlineData("--innodb-undo-directory={temp}", false)]
+    [InlineData("--early-plugin-load=keyring_file.so", false)]
+    [InlineData("--log-bin", false)]
+    [InlineData("--log_bin_trust_function_creators=1", true)]
+    [InlineData("--default-time-zone=Europe/Zurich", true)]
+    public void MySQL_is_cached_only_if_its_options_reach_nothing_else(string option, bool isCached) =>
+        Assert.Equal(isCached, InitialData.FindKey(Product.MySql, ["server"], [option]) is not null);
+
+    [Fact]
+    [NeedsNoServer]
+    public void A_replaced_executable_is_another_server_and_a_script_may_start_any()
+    {
+        var path = Path.Combine(Root, "mysqld");
+        File.WriteAllText(path, "old");
+        var old = InitialData.IdentifyProgram(path, mayBeScript: false);
+
+        File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch);
+        Assert.NotEqual(old, InitialData.IdentifyProgram(path, mayBeScript: false));
+
+        File.WriteAllText(path, "#!/bin/sh");
+        Assert.Null(InitialData.FindKey(Product.MySql, [InitialData.IdentifyProgram(path, mayBeScript: false)], []));
+    }
+
+    private static Task<string?> QueryAsync(KitTopology server, string sql) =>
+        MariaDbQuery.RunAsync(server.Instance.Access["connectionString"], sql);
+}

@@ -1,27 +1,31 @@
 using System.Diagnostics;
 using System.Globalization;
+using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
 
 namespace Armadillo.Benchmarks;
 
 /// <summary>
 /// Time of <c>dotnet test</c> for ten common shapes of a suite, against the same tests with Testcontainers and Respawn, and against the
-/// limit. Needs the engine of scripts/container-engine.sh, and the root of the repository as working directory.
+/// limit. Needs the engine of scripts/container-engine.sh, and the root of the repository as working directory. Two shapes are
+/// repeated on the MySQL in MYSQL_SERVER_DIRECTORY, without Testcontainers, if that variable is set.
 /// </summary>
-internal sealed class SuiteShapes(string limitServer)
+internal sealed class SuiteShapes(string limitServer, string? limitMySql)
 {
     public const string Usage = "suite-shapes [--no-build] [--rounds=N] [SHAPE...]   a part of suite-shapes";
 
-    private const string Project = "benchmarks/Suites/Tests";
+    private const string Tests = "Tests";
+    private const string MySqlTests = "MySqlTests";
     private const string NoBuild = "--no-build";
     private const string Rounds = "--rounds=";
     private const string Waiting = "WaitingTests";
 
-    private static readonly string[] _sides = ["Armadillo", "Testcontainers", "Limit"];
+    private static readonly string? _mySqlDirectory = Environment.GetEnvironmentVariable("MYSQL_SERVER_DIRECTORY");
+    private static readonly string[] _mySqlShapes = _mySqlDirectory is null ? [] : ["MySqlOneTest", "MySqlManyTests"];
     private static readonly string[] _shapes =
     [
         "OneTest", "ManyQueries", "ManyTests", "OneApplication", "ManyClasses", "ServerPerClass", "SeededTables", "SharedData",
-        "FactoryPerTest", Waiting,
+        "FactoryPerTest", Waiting, .. _mySqlShapes,
     ];
 
     public static Task RunAsync() => RunAsync([]);
@@ -42,13 +46,16 @@ internal sealed class SuiteShapes(string limitServer)
 
         await using var postgres = new PostgresFixture();
         await postgres.StartAsync();
-        var benchmark = new SuiteShapes(postgres.Server.SuperuserConnectionString);
+        var shapes = (arguments.Intersect(_shapes).Any() ? _shapes.Intersect(arguments) : _shapes).ToList();
+        await using var mySql = shapes.Intersect(_mySqlShapes).Any() ? new MySqlServer() : null;
+        await (mySql?.StartAsync() ?? Task.CompletedTask);
+        var benchmark = new SuiteShapes(postgres.Server.SuperuserConnectionString, mySql?.ConnectionString);
         if (!arguments.Contains(NoBuild))
         {
             await benchmark.BuildAsync();
         }
 
-        foreach (var shape in arguments.Intersect(_shapes).Any() ? _shapes.Intersect(arguments) : _shapes)
+        foreach (var shape in shapes)
         {
             await benchmark.MeasureAsync(shape, rounds);
         }
@@ -56,22 +63,28 @@ internal sealed class SuiteShapes(string limitServer)
         return 0;
     }
 
+    private static string GetProject(string shape) => _mySqlShapes.Contains(shape) ? MySqlTests : Tests;
+
+    private static string[] GetSides(string project) =>
+        project == MySqlTests ? ["Armadillo", "Limit"] : ["Armadillo", "Testcontainers", "Limit"];
+
     private async Task MeasureAsync(string shape, int rounds)
     {
         // Creates, migrates and seeds the databases of the limit.
         await TestAsync("Limit", shape);
-        var series = _sides.ToDictionary(side => side, side => new Series($"{shape}, {side}"));
+        var sides = GetSides(GetProject(shape));
+        var series = sides.ToDictionary(side => side, side => new Series($"{shape}, {side}"));
 
         // Alternately, so that other work on the machine slows all sides.
         for (var round = 0; round < rounds; round++)
         {
-            foreach (var side in _sides)
+            foreach (var side in sides)
             {
                 series[side].Add(await TestAsync(side, shape));
             }
         }
 
-        Series.Print([.. _sides.Select(side => series[side])]);
+        Series.Print([.. sides.Select(side => series[side])]);
     }
 
     /// <summary>Builds each side. The library gets the precompiled assemblies that its packages carry.</summary>
@@ -80,12 +93,20 @@ internal sealed class SuiteShapes(string limitServer)
         var packages = Directory.CreateTempSubdirectory("packages-");
         await RunDotnetAsync("msbuild", "scripts/Pack.proj", $"-p:PackageDirectory={packages.FullName}");
         packages.Delete(recursive: true);
-        foreach (var side in _sides)
+        foreach (var project in _shapes.Select(GetProject).Distinct())
         {
-            await RunDotnetAsync("build", Project, "-c", "Release", $"-p:Side={side}");
+            await BuildAsync(project);
+        }
+    }
+
+    private async Task BuildAsync(string project)
+    {
+        foreach (var side in GetSides(project))
+        {
+            await RunDotnetAsync("build", $"benchmarks/Suites/{project}", "-c", "Release", $"-p:Side={side}");
         }
 
-        foreach (var assembly in Directory.GetFiles($"{Project}/bin/Armadillo", "Armadillo.*.dll"))
+        foreach (var assembly in Directory.GetFiles($"benchmarks/Suites/{project}/bin/Armadillo", "Armadillo.*.dll"))
         {
             var name = Path.GetFileNameWithoutExtension(assembly);
             var precompiled = $"src/{name}/obj/Release/net10.0/ready-to-run/{name}.dll";
@@ -99,7 +120,8 @@ internal sealed class SuiteShapes(string limitServer)
     private Task<TimeSpan> TestAsync(string side, string shape)
     {
         string[] settings = shape == Waiting ? ["--", "xUnit.MaxParallelThreads=8"] : [];
-        return RunDotnetAsync(["test", $"{Project}/bin/{side}/Tests.dll", "--filter", shape, .. settings]);
+        var project = GetProject(shape);
+        return RunDotnetAsync(["test", $"benchmarks/Suites/{project}/bin/{side}/{project}.dll", "--filter", shape, .. settings]);
     }
 
     private async Task<TimeSpan> RunDotnetAsync(params string[] arguments)
@@ -116,6 +138,7 @@ internal sealed class SuiteShapes(string limitServer)
                 ["TESTCONTAINERS_RYUK_DISABLED"] = "true",
                 ["TESTCONTAINERS_HOST_OVERRIDE"] = "127.0.0.1",
                 ["LIMIT_SERVER"] = limitServer,
+                ["LIMIT_MYSQL"] = limitMySql,
             },
         })!;
         var output = await process.StandardOutput.ReadToEndAsync();
@@ -126,5 +149,10 @@ internal sealed class SuiteShapes(string limitServer)
         }
 
         return Stopwatch.GetElapsedTime(begin);
+    }
+
+    private sealed class MySqlServer : MariaDbFixture
+    {
+        protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Executable = $"{_mySqlDirectory}/mysqld" };
     }
 }

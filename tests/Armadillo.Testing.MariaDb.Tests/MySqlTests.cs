@@ -148,6 +148,28 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         Assert.Equal(0, (await conformance.RunAsync<ObservedDumpedMySql>()).FreshTopologies);
     }
 
+    /// <summary>The other schema has an event, with which all definitions are compared after each test.</summary>
+    [Fact]
+    public async Task After_tests_without_schema_statements_the_reset_still_finds_every_change()
+    {
+        var insert = Change("insert", "INSERT INTO t1 VALUES (); INSERT INTO t59 VALUES ()") with { IsFast = true };
+        StateChange<MariaDbServer>[] rows = [insert, Change("update", "UPDATE t0 SET id = 7") with { IsFast = true }, insert];
+        var conformance = new ResetConformance<MariaDbServer>
+        {
+            Changes =
+            [
+                .. rows,
+                Change("write to a system table", "UPDATE mysql.user SET max_questions = 5 WHERE user = 'mysql.sys'"),
+                .. rows,
+                Change("alter a table in a procedure", "CALL widen()"),
+            ],
+            Rounds = 0,
+            Log = output.WriteLine,
+        };
+
+        Assert.Equal(0, (await conformance.RunAsync<ManyTables>()).FreshTopologies);
+    }
+
     private static StateChange<MariaDbServer> Change(string name, string sql) =>
         new(name, (server, _, _) => MariaDbQuery.RunAsync(server.ConnectionString, sql));
 
@@ -227,6 +249,14 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         var error = await Assert.ThrowsAnyAsync<Exception>(() => services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
 
         Assert.Contains("MySQL's client program 'mysql' is not installed", error.Message, StringComparison.Ordinal);
+    }
+
+    private sealed class ManyTables() : MariaDbFixture(SqlMigration.FromSql(
+        string.Concat(Enumerable.Range(0, 60).Select(number => $"CREATE TABLE t{number} (id int PRIMARY KEY AUTO_INCREMENT);"))
+            + "INSERT INTO t0 VALUES (); CREATE PROCEDURE widen() ALTER TABLE t2 ADD name text"))
+    {
+        protected override MariaDbSpec Configure(MariaDbSpec spec) =>
+            spec with { Executable = Prerequisites.MySqlServer, LoadTimeZones = false };
     }
 
     [ObserveConnections]

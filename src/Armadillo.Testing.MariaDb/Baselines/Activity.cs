@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
@@ -36,28 +37,35 @@ internal sealed class Activity
     private long _ownWrites;
 
     /// <summary>Reads the counters. The statements of the session itself are left out.</summary>
-    public static async Task<Activity> ReadAsync(SqlSession session, CancellationToken cancellationToken)
+    public static async Task<Activity> ReadAsync(SqlSession session, CancellationToken cancellationToken) =>
+        Parse(await session.QueryGroupsAsync(GetQueries(session.Product), cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Returns the groups of queries for the counters of the server, of the tables, and of the session.</summary>
+    public static string[][] GetQueries(Product product)
     {
-        if (session.Product.IsMySql)
+        if (product.IsMySql)
         {
-            return await ReadMySqlStatementsAsync(session, cancellationToken).ConfigureAwait(false);
+            // The reset's only other schema statements are those for triggers, and counting them merely costs a comparison.
+            return [[@"SHOW GLOBAL STATUS LIKE 'Com\_%'"], [], ["SHOW SESSION STATUS LIKE 'Com_alter_table'"]];
         }
 
         const string Counters = "variable_value <> '0' AND (variable_name LIKE 'COM\\_%' "
             + "OR variable_name IN ('HANDLER_WRITE', 'HANDLER_UPDATE', 'HANDLER_DELETE'))";
-        var rows = await session.QueryAsync(
-            $"""
-            SELECT 'global', lower(variable_name), '', variable_value FROM information_schema.global_status WHERE {Counters};
-            SELECT 'table', table_schema, table_name, rows_changed FROM information_schema.table_statistics WHERE rows_changed > 0;
-            SELECT 'own', lower(variable_name), '', variable_value FROM information_schema.session_status WHERE {Counters}
-            """,
-            cancellationToken).ConfigureAwait(false);
-        var activity = new Activity();
-        foreach (var row in rows)
-        {
-            activity.Add(source: row[0], name: row[1], table: row[2], long.Parse(row[3], CultureInfo.InvariantCulture));
-        }
+        return
+        [
+            [$"SELECT variable_name, variable_value FROM information_schema.global_status WHERE {Counters}"],
+            ["SELECT table_schema, table_name, rows_changed FROM information_schema.table_statistics WHERE rows_changed > 0"],
+            [$"SELECT variable_name, variable_value FROM information_schema.session_status WHERE {Counters}"],
+        ];
+    }
 
+    /// <summary>Takes the results of <see cref="GetQueries"/>.</summary>
+    public static Activity Parse(List<List<string[]>> results)
+    {
+        var activity = new Activity();
+        results[0].ForEach(row => activity.Add(isOwn: false, row));
+        results[1].ForEach(row => activity._changedRows[new TableName(row[0], row[1])] = long.Parse(row[2], CultureInfo.InvariantCulture));
+        results[2].ForEach(row => activity.Add(isOwn: true, row));
         return activity;
     }
 
@@ -92,18 +100,6 @@ internal sealed class Activity
 
     public IEnumerable<TableName> GetWrittenTablesSince(Activity earlier) => FindDifferent(_changedRows, earlier._changedRows);
 
-    /// <summary>The reset runs only statements of known kinds, so its own need not be left out.</summary>
-    private static async Task<Activity> ReadMySqlStatementsAsync(SqlSession session, CancellationToken cancellationToken)
-    {
-        var activity = new Activity();
-        foreach (var row in await session.QueryAsync(@"SHOW GLOBAL STATUS LIKE 'Com\_%'", cancellationToken).ConfigureAwait(false))
-        {
-            activity.Add("global", row[0].ToLowerInvariant(), table: "", long.Parse(row[1], CultureInfo.InvariantCulture));
-        }
-
-        return activity;
-    }
-
     private static IEnumerable<T> FindDifferent<T>(Dictionary<T, long> counters, Dictionary<T, long> others)
         where T : notnull =>
         counters.Keys.Union(others.Keys).Where(key => counters.GetValueOrDefault(key) != others.GetValueOrDefault(key));
@@ -117,20 +113,17 @@ internal sealed class Activity
 
     private IEnumerable<string> GetStatementsSince(Activity earlier) => FindDifferent(_statements, earlier._statements);
 
-    private void Add(string source, string name, string table, long count)
+    private void Add(bool isOwn, string[] row)
     {
-        if (source == "table")
+        var (name, count) = (row[0].ToLowerInvariant(), long.Parse(row[1], CultureInfo.InvariantCulture));
+        if (!name.StartsWith("com_", StringComparison.Ordinal))
         {
-            _changedRows[new TableName(name, table)] = count;
-        }
-        else if (!name.StartsWith("com_", StringComparison.Ordinal))
-        {
-            _attemptedWrites += source == "global" ? count : 0;
-            _ownWrites += source == "own" ? count : 0;
+            _attemptedWrites += isOwn ? 0 : count;
+            _ownWrites += isOwn ? count : 0;
         }
         else if (name["com_".Length..] is var statement && !ChangesOnlyRows(statement))
         {
-            _statements[statement] = _statements.GetValueOrDefault(statement) + (source == "global" ? count : -count);
+            _statements[statement] = _statements.GetValueOrDefault(statement) + (isOwn ? -count : count);
         }
     }
 }

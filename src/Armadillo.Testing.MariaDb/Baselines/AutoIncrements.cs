@@ -64,12 +64,16 @@ internal sealed class AutoIncrements(Dictionary<TableName, AutoIncrements.Counte
     private static async Task<Dictionary<TableName, Int128>> ReadAsync(
         SqlSession session, IEnumerable<TableName> tables, CancellationToken cancellationToken)
     {
-        // With both names given, the server opens only that table.
         var values = new Dictionary<TableName, Int128>();
         foreach (var names in tables.Chunk(500))
         {
-            var queries = names.Select(name => "SELECT table_schema, table_name, auto_increment FROM information_schema.tables "
-                + $"WHERE table_schema = {SqlText.Literal(name.Database)} AND table_name = {SqlText.Literal(name.Name)};");
+            // MariaDB opens all tables of the database unless one name is given. MySQL takes longer to plan the query than to run it.
+            var queries = names.GroupBy(name => session.Product.IsMySql ? name with { Name = "" } : name).Select(some =>
+                "SELECT table_schema, table_name, auto_increment FROM information_schema.tables "
+                + $"WHERE table_schema = {SqlText.Literal(some.Key.Database)} AND table_name "
+                + (some.Count() == 1
+                    ? $"= {SqlText.Literal(some.First().Name)};"
+                    : $"IN ({string.Join(", ", some.Select(name => SqlText.Literal(name.Name)))});"));
             foreach (var row in await session.QueryAsync(string.Concat(queries), cancellationToken).ConfigureAwait(false))
             {
                 values[new TableName(row[0], row[1])] = row[2] is "" or "0" ? 1 : Int128.Parse(row[2], CultureInfo.InvariantCulture);

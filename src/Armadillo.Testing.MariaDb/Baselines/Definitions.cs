@@ -12,6 +12,9 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
 {
     private readonly HashSet<(string Name, string Text)> _definitions = definitions;
 
+    /// <summary>The part that <see cref="ReadMySqlStateAsync"/> has read.</summary>
+    private HashSet<(string Name, string Text)> MySqlState { get; init; } = [];
+
     public static async Task<Definitions> ReadAsync(SqlSession session, CancellationToken cancellationToken)
     {
         var isMySql = session.Product.IsMySql;
@@ -32,13 +35,8 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
             rows.AddRange(await ReadProgramsAsync(session, cancellationToken).ConfigureAwait(false));
         }
 
-        if (isMySql)
-        {
-            rows.AddRange(await ReadMySqlStateAsync(session, cancellationToken).ConfigureAwait(false));
-        }
-
-        // MySQL keeps the semicolon after a body that was sent in a batch, but not after one from a dump.
-        var definitions = rows.Select(row => (row[0], string.Join('\0', row.Select(text => text.TrimEnd(';', ' '))))).ToHashSet();
+        var state = isMySql ? await ReadMySqlStateAsync(session, cancellationToken).ConfigureAwait(false) : [];
+        var definitions = rows.Concat(state).Select(ToDefinition).ToHashSet();
         var tables = await session.QueryAsync(
             $"""
             SELECT table_schema, table_name FROM information_schema.tables
@@ -52,8 +50,15 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
             definitions.UnionWith(names.Zip(statements, (name, row) => ($"table {name}", AutoIncrement().Replace(row[1], ""))));
         }
 
-        return new Definitions(definitions);
+        return new Definitions(definitions) { MySqlState = [.. state.Select(ToDefinition)] };
     }
+
+    /// <summary>
+    /// Looks for what changes in MySQL without a schema statement: system tables, persisted variables, and events, which can expire.
+    /// </summary>
+    public async Task<bool> MayHaveUncountedChangeAsync(SqlSession session, CancellationToken cancellationToken) =>
+        _definitions.Any(definition => definition.Name.StartsWith("event ", StringComparison.Ordinal))
+            || !MySqlState.SetEquals((await ReadMySqlStateAsync(session, cancellationToken).ConfigureAwait(false)).Select(ToDefinition));
 
     /// <summary>Says what differs from the baseline; <see langword="null"/> when nothing does.</summary>
     public string? DescribeDifference(Definitions baseline)
@@ -76,6 +81,10 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
     public bool HasNewTables(Definitions baseline) => _definitions
         .ExceptBy(baseline._definitions.Select(definition => definition.Name), definition => definition.Name)
         .Any(definition => definition.Name.StartsWith("table ", StringComparison.Ordinal));
+
+    /// <summary>MySQL keeps the semicolon after a body that was sent in a batch, but not after one from a dump.</summary>
+    private static (string Name, string Text) ToDefinition(string[] row) =>
+        (row[0], string.Join('\0', row.Select(text => text.TrimEnd(';', ' '))));
 
     private static async Task<IEnumerable<string[]>> ReadProgramsAsync(SqlSession session, CancellationToken cancellationToken)
     {

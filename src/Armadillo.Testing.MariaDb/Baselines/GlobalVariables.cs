@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
@@ -13,41 +14,47 @@ internal sealed class GlobalVariables
     public const string MySqlQuery =
         "SHOW GLOBAL VARIABLES WHERE variable_name NOT IN ('gtid_executed', 'gtid_owned', 'gtid_purged', 'init_file')";
 
-    private const string Query = """
-        SELECT variable_name, variable_value FROM information_schema.global_variables;
+    private static readonly string[] _mariaDbQueries =
+    [
+        "SELECT variable_name, variable_value FROM information_schema.global_variables",
+        """
         SELECT concat(key_cache_name, '.KEY_BUFFER_SIZE'), full_size FROM information_schema.key_caches
-            WHERE key_cache_name <> 'default' AND segment_number IS NULL
-        """;
+        WHERE key_cache_name <> 'default' AND segment_number IS NULL
+        """,
+    ];
 
+    private readonly Product _product;
     private readonly HashSet<string> _settings;
     private readonly HashSet<string> _nulls;
     private Dictionary<string, string> _values = [];
 
-    private GlobalVariables(List<string[]> settings)
+    private GlobalVariables(Product product, List<string[]> settings)
     {
+        _product = product;
         _settings = [.. settings.Select(row => row[0])];
         _nulls = [.. settings.Where(row => row[1] == "1").Select(row => row[0])];
     }
+
+    public static string[] GetQueries(Product product) => product.IsMySql ? [MySqlQuery] : _mariaDbQueries;
 
     public static async Task<GlobalVariables> CaptureAsync(SqlSession session, CancellationToken cancellationToken)
     {
         const string Settings = $"SELECT variable_name, global_value IS NULL FROM information_schema.system_variables WHERE {IsSetting}";
         var variables = new GlobalVariables(
-            session.Product.IsMySql ? [] : await session.QueryAsync(Settings, cancellationToken).ConfigureAwait(false));
-        variables._values = await variables.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+            session.Product, session.Product.IsMySql ? [] : await session.QueryAsync(Settings, cancellationToken).ConfigureAwait(false));
+        variables._values = variables.Parse(await ReadAsync(session, cancellationToken).ConfigureAwait(false));
         return variables;
     }
 
     /// <summary>Names a variable that has another value now; <see langword="null"/> when none has.</summary>
-    public async Task<string?> DescribeChangeAsync(SqlSession session, CancellationToken cancellationToken) =>
-        await FindChangedAsync(session, cancellationToken).ConfigureAwait(false) is [var name, ..]
-            ? $"the global variable {name.ToLowerInvariant()} was changed"
-            : null;
+    /// <param name="rows">The rows of <see cref="GetQueries"/>.</param>
+    public string? DescribeChange(List<string[]> rows) =>
+        FindChanged(rows) is [var name, ..] ? $"the global variable {name.ToLowerInvariant()} was changed" : null;
 
     /// <summary>Repeats each <c>SET GLOBAL</c> from before the baseline, which a restart has forgotten.</summary>
     public async Task RestoreAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        foreach (var name in await FindChangedAsync(session, cancellationToken).ConfigureAwait(false))
+        foreach (var name in FindChanged(await ReadAsync(session, cancellationToken).ConfigureAwait(false)))
         {
             var value = _values[name];
             var literal = _nulls.Contains(name) ? "NULL"
@@ -58,14 +65,16 @@ internal sealed class GlobalVariables
         }
     }
 
-    private async Task<List<string>> FindChangedAsync(SqlSession session, CancellationToken cancellationToken)
+    private static Task<List<string[]>> ReadAsync(SqlSession session, CancellationToken cancellationToken) =>
+        session.QueryAsync(string.Join(';', GetQueries(session.Product)), cancellationToken);
+
+    private List<string> FindChanged(List<string[]> rows)
     {
-        var current = await ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        var current = Parse(rows);
         return [.. _values.Keys.Union(current.Keys).Where(name => _values.GetValueOrDefault(name) != current.GetValueOrDefault(name))];
     }
 
-    private async Task<Dictionary<string, string>> ReadAsync(SqlSession session, CancellationToken cancellationToken) =>
-        (await session.QueryAsync(session.Product.IsMySql ? MySqlQuery : Query, cancellationToken).ConfigureAwait(false))
-            .Where(row => session.Product.IsMySql || _settings.Contains(row[0]) || row[0].Contains('.', StringComparison.Ordinal))
-            .ToDictionary(row => row[0], row => row[1]);
+    private Dictionary<string, string> Parse(List<string[]> rows) => rows
+        .Where(row => _product.IsMySql || _settings.Contains(row[0]) || row[0].Contains('.', StringComparison.Ordinal))
+        .ToDictionary(row => row[0], row => row[1]);
 }

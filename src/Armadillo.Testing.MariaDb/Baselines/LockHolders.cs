@@ -33,6 +33,11 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
             $"SELECT 1 FROM {GetLocks(session)} l WHERE thread_id <> connection_id() LIMIT 1", cancellationToken).ConfigureAwait(false)
             is [_];
 
+    public static string GetHoldersQuery(SqlSession session) => $"""
+        SELECT p.id, p.host FROM {GetLocks(session)} l JOIN information_schema.processlist p ON p.id = l.thread_id
+        WHERE p.id <> connection_id() AND p.host LIKE '%:%'
+        """;
+
     /// <summary>Accepts the connections that are open now and not idle in a pool. They stand for applications.</summary>
     public async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken)
     {
@@ -40,16 +45,25 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
         _baseline = await ListConnectionsAsync(session, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Ends the connections of tests that keep a lock.</summary>
+    /// <summary>Returns the connections among the rows of <see cref="GetHoldersQuery"/> that may belong to tests.</summary>
+    public HashSet<(string Connection, bool? IsTest)> Select(List<string[]> rows) =>
+    [
+        .. rows.Where(row => !_baseline.Contains(row[0]))
+            .DistinctBy(row => row[0])
+            .Select(row => (row[0], IsTest: isTestConnection(int.Parse(row[1].Split(':')[^1], CultureInfo.InvariantCulture))))
+            .Where(holder => holder.IsTest != false),
+    ];
+
+    /// <summary>Ends those of the selected connections that keep their lock, if they belong to tests.</summary>
     /// <returns>How many were ended, and whether a connection of unknown origin keeps one.</returns>
-    public async Task<(int Ended, bool HasUnknown)> EndAsync(SqlSession session, CancellationToken cancellationToken)
+    public async Task<(int Ended, bool HasUnknown)> EndAsync(
+        SqlSession session, HashSet<(string Connection, bool? IsTest)> holders, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        var holders = await FindAsync(session, cancellationToken).ConfigureAwait(false);
         while (holders.Count > 0 && time.GetElapsedTime(start) < _gracePeriod)
         {
             await Task.Delay(_interval, time, cancellationToken).ConfigureAwait(false);
-            holders.IntersectWith(await FindAsync(session, cancellationToken).ConfigureAwait(false));
+            holders.IntersectWith(Select(await session.QueryAsync(GetHoldersQuery(session), cancellationToken).ConfigureAwait(false)));
         }
 
         var hasUnknown = holders.RemoveWhere(holder => holder.IsTest is null) > 0;
@@ -84,11 +98,6 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
 
     private static string GetLocks(SqlSession session) => session.Product.IsMySql ? MySqlLocks : MariaDbLocks;
 
-    private static string GetHolders(SqlSession session) => $"""
-        SELECT p.id, p.host FROM {GetLocks(session)} l JOIN information_schema.processlist p ON p.id = l.thread_id
-        WHERE p.id <> connection_id() AND p.host LIKE '%:%'
-        """;
-
     private static async Task<HashSet<string>> FindUsersAsync(
         SqlSession session, HashSet<TableName> tables, CancellationToken cancellationToken)
     {
@@ -101,14 +110,5 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
     [
         .. (await session.QueryAsync("SELECT id FROM information_schema.processlist", cancellationToken).ConfigureAwait(false))
             .Select(row => row[0]),
-    ];
-
-    private async Task<HashSet<(string Connection, bool? IsTest)>> FindAsync(SqlSession session, CancellationToken cancellationToken) =>
-    [
-        .. (await session.QueryAsync(GetHolders(session), cancellationToken).ConfigureAwait(false))
-            .Where(row => !_baseline.Contains(row[0]))
-            .DistinctBy(row => row[0])
-            .Select(row => (row[0], IsTest: isTestConnection(int.Parse(row[1].Split(':')[^1], CultureInfo.InvariantCulture))))
-            .Where(holder => holder.IsTest != false),
     ];
 }

@@ -42,12 +42,13 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
     }
 
     /// <summary>A job that has read the rows of the test may write its result after they are gone, so that takes another pass.</summary>
-    protected override async Task<string?> ResetTablesAsync(SqlSession session, CancellationToken cancellationToken)
+    protected override async Task<string?> ResetTablesAsync(SqlSession session, ServerCheck check, CancellationToken cancellationToken)
     {
+        var activity = check.Activity;
         for (var pass = 1; ; pass++)
         {
             HashSet<TableName> restored = [];
-            var reason = await ResetTablesOnceAsync(session, restored, cancellationToken).ConfigureAwait(false);
+            var reason = await ResetTablesOnceAsync(session, activity, restored, cancellationToken).ConfigureAwait(false);
             if (reason is not null || restored.Count == 0 || pass == MaxPasses)
             {
                 return reason;
@@ -58,14 +59,15 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
             {
                 return null;
             }
+
+            activity = await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>Adds the tables that it finds changed to <paramref name="restored"/>.</summary>
-    private async Task<string?> ResetTablesOnceAsync(SqlSession session, HashSet<TableName> restored, CancellationToken cancellationToken)
+    private async Task<string?> ResetTablesOnceAsync(
+        SqlSession session, Activity activity, HashSet<TableName> restored, CancellationToken cancellationToken)
     {
-        // Read first: whatever is written from here on, by an application or by the reset, is compared again after the next test.
-        var activity = await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false);
         if (activity.DescribeUnknownStatement(Mark) is { } statement)
         {
             return statement;
@@ -90,6 +92,8 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
         if (reason is null)
         {
             await Databases.ResetCountersAsync(session, names, Retry, cancellationToken).ConfigureAwait(false);
+
+            // Whatever was written since it was read, by an application or by the reset, is compared again after the next test.
             Mark = activity;
             _mustCompareAll = false;
         }

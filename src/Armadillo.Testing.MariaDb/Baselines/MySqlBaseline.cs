@@ -4,19 +4,31 @@ using Armadillo.Testing.MariaDb.Tables;
 namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
-/// Resets a MySQL server. It does not count the writes to each table reliably, so all definitions and tables are compared after each test.
-/// Only rows and counters are put back; any other difference, and any statement of an unknown kind, restores the data directory.
+/// Resets a MySQL server. It does not count the writes to each table reliably, so all tables are compared after each test, and after schema
+/// statements all definitions. Only rows and counters are put back; any other difference, and any statement of an unknown kind, restores
+/// the data directory.
 /// </summary>
 internal sealed class MySqlBaseline(SqlBaselines all) : WholeServerBaseline(all)
 {
-    protected override async Task<string?> ResetAfterTestAsync(SqlSession session, CancellationToken cancellationToken) =>
-        (await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false)).DescribeUnknownStatement(Mark)
-            ?? await ResetTablesAsync(session, cancellationToken).ConfigureAwait(false);
+    /// <summary>The counters at the last two resets. A statement is counted when it begins, so the first comparison may miss it.</summary>
+    private (Activity? BeforeLast, Activity? Last) _compared;
+
+    protected override Task MarkAsync(CancellationToken cancellationToken)
+    {
+        _compared = default;
+        return base.MarkAsync(cancellationToken);
+    }
 
     /// <summary>A job that has read the rows of the test may write its result after they are gone, so that takes another pass.</summary>
-    protected override async Task<string?> ResetTablesAsync(SqlSession session, CancellationToken cancellationToken)
+    protected override async Task<string?> ResetTablesAsync(SqlSession session, ServerCheck check, CancellationToken cancellationToken)
     {
-        var reason = await CompareDefinitionsAsync(session, cancellationToken).ConfigureAwait(false);
+        var mayDiffer = _compared.BeforeLast is null || check.Activity.HasSchemaStatementsSince(_compared.BeforeLast)
+            || await Retry.RunAsync(() => Databases.Definitions.MayHaveUncountedChangeAsync(session, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+        var reason = mayDiffer ? await CompareDefinitionsAsync(session, cancellationToken).ConfigureAwait(false) : null;
+
+        // A connection with a lock may be in the middle of a long schema statement.
+        _compared = reason is null && check.Holders.Count == 0 ? (_compared.Last, check.Activity) : default;
         for (var pass = 0; reason is null && pass < MaxPasses; pass++)
         {
             HashSet<TableName> restored = [];

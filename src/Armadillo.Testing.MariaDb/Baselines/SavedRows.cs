@@ -89,7 +89,8 @@ internal sealed class SavedRows(
     public async Task<string?> RestoreAsync(
         SqlSession session, List<SavedTable> candidates, HashSet<TableName> changed, CancellationToken cancellationToken)
     {
-        var changes = await CompareAsync(session, candidates, areLocked: false, cancellationToken).ConfigureAwait(false);
+        var suspects = await TableScreening.FindSuspectsAsync(session, candidates, cancellationToken).ConfigureAwait(false);
+        var changes = await CompareAsync(session, suspects, areLocked: false, cancellationToken).ConfigureAwait(false);
         if (FindObstacle(changes) is { } obstacle)
         {
             return obstacle;
@@ -170,14 +171,19 @@ internal sealed class SavedRows(
     private static async Task<string?> WriteAsync(SqlSession session, List<TableChange> changes, CancellationToken cancellationToken)
     {
         // START TRANSACTION would release locked tables.
-        await session.ExecuteAsync("SET autocommit = 0", cancellationToken).ConfigureAwait(false);
+        var statements = changes.SelectMany(change => change.Statements).Prepend("SET autocommit = 0");
         var end = "ROLLBACK";
         try
         {
-            foreach (var statement in changes.SelectMany(change => change.Statements))
+            if (changes.TrueForAll(change => change.Inserted.Count == 0))
             {
-                await session.ExecuteAsync(statement, cancellationToken).ConfigureAwait(false);
+                await ExecuteTogetherAsync(session, statements.Append("COMMIT; SET autocommit = 1"), cancellationToken)
+                    .ConfigureAwait(false);
+                end = null;
+                return null;
             }
+
+            await ExecuteTogetherAsync(session, statements, cancellationToken).ConfigureAwait(false);
 
             // Proves that each value has survived the way to the client and back, whatever its type is.
             foreach (var change in changes.Where(change => change.Inserted.Count > 0))
@@ -201,8 +207,30 @@ internal sealed class SavedRows(
         }
         finally
         {
-            await session.ExecuteAsync($"{end}; SET autocommit = 1", cancellationToken).ConfigureAwait(false);
+            if (end is not null)
+            {
+                await session.ExecuteAsync($"{end}; SET autocommit = 1", cancellationToken).ConfigureAwait(false);
+            }
         }
+    }
+
+    /// <summary>Sends short statements in one round trip. The server runs none after one that has failed.</summary>
+    private static async Task ExecuteTogetherAsync(SqlSession session, IEnumerable<string> statements, CancellationToken cancellationToken)
+    {
+        const int MaxLength = 16_000;
+        var batch = "";
+        foreach (var statement in statements)
+        {
+            if (batch.Length > 0 && batch.Length + statement.Length > MaxLength)
+            {
+                await session.ExecuteAsync(batch, cancellationToken).ConfigureAwait(false);
+                batch = "";
+            }
+
+            batch = batch.Length == 0 ? statement : $"{batch};{statement}";
+        }
+
+        await session.ExecuteAsync(batch, cancellationToken).ConfigureAwait(false);
     }
 
     private string? FindObstacle(List<TableChange> changes) => (

@@ -9,11 +9,11 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 /// <summary>The rows of one table or sequence at the baseline.</summary>
 internal sealed class SavedTable(Table table, IReadOnlyCollection<Row> rows, bool hasValues, string? whyNotWritable)
 {
+    /// <summary>Applies to the next statement only.</summary>
+    public const string ReadCommitted = "SET TRANSACTION ISOLATION LEVEL READ COMMITTED;";
+
     /// <summary>Of a larger table only the hashes are kept, which suffice to remove added rows.</summary>
     private const long MaxSize = 64 << 20;
-
-    /// <summary>Applies to the next statement only.</summary>
-    private const string ReadCommitted = "SET TRANSACTION ISOLATION LEVEL READ COMMITTED;";
 
     private TimeSpan _comparisonTime;
 
@@ -29,6 +29,9 @@ internal sealed class SavedTable(Table table, IReadOnlyCollection<Row> rows, boo
 
     /// <summary>Whether a reset has left its rows in another order than that of the baseline.</summary>
     public bool IsReordered { get; set; }
+
+    /// <summary>Whether it has few rows, and <see cref="Rows"/> has the hashes of all of them.</summary>
+    public bool IsSmall => Ranges is null && Checksum is null && rows.Count <= SavedRanges.MaxSmallRows;
 
     /// <summary>Null for a table that is compared row by row.</summary>
     private SavedRanges? Ranges { get; init; }

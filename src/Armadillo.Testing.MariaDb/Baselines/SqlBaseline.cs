@@ -47,12 +47,6 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
     public sealed override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
         ServerDump.CreateAsync(Server, Databases?.Rows.Excluded ?? [], withCounters: AdvancingCounters is null, cancellationToken);
 
-    protected static async Task<HashSet<string>> ReadPreparedTransactionsAsync(SqlSession session, CancellationToken cancellationToken)
-    {
-        var query = session.Product.IsMySql ? "XA RECOVER CONVERT XID" : "XA RECOVER FORMAT = 'SQL'";
-        return [.. (await session.QueryAsync(query, cancellationToken).ConfigureAwait(false)).Select(row => string.Join(' ', row))];
-    }
-
     protected abstract Task CaptureAsync(SqlSession session, CancellationToken cancellationToken);
 
     protected Task FlushTablesAsync(SqlSession session, CancellationToken cancellationToken) =>
@@ -63,6 +57,13 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
 
     protected async Task<Activity> ReadActivityAsync(SqlSession session, CancellationToken cancellationToken) =>
         (await Activity.ReadAsync(session, cancellationToken).ConfigureAwait(false)).LeaveOutFlushes(all.Flushes);
+
+    protected async Task<ServerCheck> CheckAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var check = await ServerCheck.RunAsync(session, cancellationToken).ConfigureAwait(false);
+        check.Activity.LeaveOutFlushes(all.Flushes);
+        return check;
+    }
 
     protected async Task CaptureDatabasesAsync(SqlSession session, CancellationToken cancellationToken)
     {
@@ -137,22 +138,5 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
         }
 
         return difference;
-    }
-
-    /// <summary>Ends the connections of tests that keep a lock.</summary>
-    /// <returns>Why the slow path is needed; <see langword="null"/> when it is not.</returns>
-    protected async Task<string?> EndTransactionsAsync(
-        SqlSession session, LockHolders locks, HashSet<string> preparedTransactions, CancellationToken cancellationToken)
-    {
-        var (ended, hasUnknown) = await locks.EndAsync(session, cancellationToken).ConfigureAwait(false);
-        if (ended > 0)
-        {
-            NoteDisconnection($"{ended} connection{(ended == 1 ? "" : "s")} to {Instance.Name} with an open transaction or a lock ended");
-        }
-
-        var prepared = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);
-        return hasUnknown ? "a connection that may belong to the test keeps a transaction or a lock open"
-            : prepared.SetEquals(preparedTransactions) ? null
-            : "the prepared XA transactions changed";
     }
 }

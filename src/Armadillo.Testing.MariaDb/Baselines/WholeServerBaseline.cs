@@ -41,9 +41,33 @@ internal abstract class WholeServerBaseline : SqlBaseline
             await Locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         }
 
-        var reason = await EndTransactionsAsync(session, Locks, _preparedTransactions, cancellationToken).ConfigureAwait(false)
-            ?? await _variables.DescribeChangeAsync(session, cancellationToken).ConfigureAwait(false)
-            ?? await ResetAfterTestAsync(session, cancellationToken).ConfigureAwait(false);
+        var check = await CheckAsync(session, cancellationToken).ConfigureAwait(false);
+        if (Locks.Select(check.Holders) is { Count: > 0 } holders)
+        {
+            var (ended, hasUnknown) = await Locks.EndAsync(session, holders, cancellationToken).ConfigureAwait(false);
+            if (ended > 0)
+            {
+                NoteDisconnection(
+                    $"{ended} connection{(ended == 1 ? "" : "s")} to {Instance.Name} with an open transaction or a lock ended");
+            }
+
+            if (hasUnknown)
+            {
+                return "a connection that may belong to the test keeps a transaction or a lock open";
+            }
+
+            // They may have done anything meanwhile.
+            check = await CheckAsync(session, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (!check.PreparedTransactions.SetEquals(_preparedTransactions))
+        {
+            return "the prepared XA transactions changed";
+        }
+
+        var reason = _variables.DescribeChange(check.Variables)
+            ?? check.Activity.DescribeUnknownStatement(Mark)
+            ?? await ResetTablesAsync(session, check, cancellationToken).ConfigureAwait(false);
         NoteScans();
         return reason;
     }
@@ -61,7 +85,8 @@ internal abstract class WholeServerBaseline : SqlBaseline
         await _variables.RestoreAsync(session, cancellationToken).ConfigureAwait(false);
         await session.ExecuteAsync($"{string.Concat(positions)}DO 0", cancellationToken).ConfigureAwait(false);
         await MarkAsync(cancellationToken).ConfigureAwait(false);
-        if (await ResetTablesAsync(session, cancellationToken).ConfigureAwait(false) is { } reason)
+        var check = await CheckAsync(session, cancellationToken).ConfigureAwait(false);
+        if (await ResetTablesAsync(session, check, cancellationToken).ConfigureAwait(false) is { } reason)
         {
             throw new InvalidOperationException($"the saved data directory of {Instance.Name} differs from the baseline: {reason}");
         }
@@ -102,7 +127,7 @@ internal abstract class WholeServerBaseline : SqlBaseline
         await CaptureDatabasesAsync(session, cancellationToken).ConfigureAwait(false);
         _objects = await SchemaObjects.ReadAsync(session, Server.KeepsNewObjects, cancellationToken).ConfigureAwait(false);
         _variables = await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
-        _preparedTransactions = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);
+        _preparedTransactions = (await CheckAsync(session, cancellationToken).ConfigureAwait(false)).PreparedTransactions;
         await Locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         if (Databases.Rows.Sequences.Any())
         {
@@ -114,13 +139,9 @@ internal abstract class WholeServerBaseline : SqlBaseline
         await MarkAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Puts back rows and counters.</summary>
+    /// <summary>Puts back rows and counters, after a check that has just been made.</summary>
     /// <returns>Why the slow path is needed; <see langword="null"/> when it is not.</returns>
-    protected abstract Task<string?> ResetTablesAsync(SqlSession session, CancellationToken cancellationToken);
-
-    /// <inheritdoc cref="ResetTablesAsync"/>
-    protected virtual Task<string?> ResetAfterTestAsync(SqlSession session, CancellationToken cancellationToken) =>
-        ResetTablesAsync(session, cancellationToken);
+    protected abstract Task<string?> ResetTablesAsync(SqlSession session, ServerCheck check, CancellationToken cancellationToken);
 
     /// <summary>Returns the statements that take the sequences which no reset sets back to where they are now.</summary>
     protected virtual Task<List<string>> ReadKeptPositionsAsync(CancellationToken cancellationToken) => Task.FromResult<List<string>>([]);

@@ -103,11 +103,31 @@ internal sealed class SqlSession : IAsyncDisposable
     }
 
     /// <summary>Returns the rows of all results as text. <c>NULL</c> is empty.</summary>
-    public Task<List<string[]>> QueryAsync(string sql, CancellationToken cancellationToken) => QueryAsync(
-        sql,
-        static row => Enumerable.Range(0, row.FieldCount)
-            .Select(column => ToText(row.GetValue(column))).ToArray(),
-        cancellationToken);
+    public Task<List<string[]>> QueryAsync(string sql, CancellationToken cancellationToken) => QueryAsync(sql, ReadText, cancellationToken);
+
+    /// <summary>Runs groups of queries in one round trip, and returns the rows of each group as text. Each query has one result.</summary>
+    public async Task<List<List<string[]>>> QueryGroupsAsync(IReadOnlyList<string[]> groups, CancellationToken cancellationToken)
+    {
+        using var command = new MySqlCommand(string.Join(";\n", groups.SelectMany(queries => queries)), _connection);
+        var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        await using var disposesReader = reader.ConfigureAwait(false);
+        var results = new List<List<string[]>>();
+        foreach (var queries in groups)
+        {
+            results.Add([]);
+            for (var query = 0; query < queries.Length; query++)
+            {
+                while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
+                {
+                    results[^1].Add(ReadText(reader));
+                }
+
+                await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+
+        return results;
+    }
 
     /// <summary>Returns the rows of all results.</summary>
     public async Task<List<T>> QueryAsync<T>(string sql, Func<MySqlDataReader, T> read, CancellationToken cancellationToken)
@@ -156,6 +176,17 @@ internal sealed class SqlSession : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
+
+    private static string[] ReadText(MySqlDataReader row)
+    {
+        var texts = new string[row.FieldCount];
+        for (var column = 0; column < texts.Length; column++)
+        {
+            texts[column] = ToText(row.GetValue(column));
+        }
+
+        return texts;
+    }
 
     /// <summary>MySQL's catalog has text in binary columns.</summary>
     private static string ToText(object value) =>

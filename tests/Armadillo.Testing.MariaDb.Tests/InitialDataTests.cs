@@ -1,6 +1,7 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Launch;
+using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Tests;
 
@@ -16,7 +17,7 @@ public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
     [Fact]
     [Slow]
     [Needs("mysql")]
-    public async Task A_cached_MySQL_has_its_own_identity_keys_and_password()
+    public async Task A_cached_MySQL_has_its_own_identity_keys_and_password_and_its_stop_closes_idle_connections_first()
     {
         var spec = new MariaDbSpec { Executable = Prerequisites.MySqlServer, CacheDirectory = Cache, LoadTimeZones = false };
 
@@ -28,6 +29,12 @@ public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
         Assert.DoesNotContain("first", await QueryAsync(second, Accounts), StringComparison.Ordinal);
         Assert.Equal(ListFiles(first), ListFiles(second));
         Assert.All(["ca.pem", "server-key.pem", "private_key.pem"], name => Assert.NotEqual(Read(first, name), Read(second, name)));
+
+        await using var idle = new MySqlConnection($"{second.Instance.Access["connectionString"]};Pooling=false");
+        await idle.OpenAsync();
+        Assert.True((await second.Instance.StopAsync()).IsClean);
+        var forced = $"Forcing close of thread {idle.ServerThread} ";
+        Assert.DoesNotContain(second.Instance.Log.Tail(1000), line => line.Text.Contains(forced, StringComparison.Ordinal));
 
         static bool HasInitialized(KitTopology server) =>
             server.Instance.Log.Tail(1000).Any(line => line.Text.Contains("Server Initialization", StringComparison.Ordinal));

@@ -45,6 +45,7 @@ internal sealed class ServerLaunch(ServerOptions options)
             CreateProtocol = () => new MariaDbProtocol { HasDefaultTls = HasDefaultTls },
             IsRoutineLogLine = static line => line.Contains(" [Note] ", StringComparison.Ordinal),
             Questions = answers => answers.Count == 0 ? questions : [],
+            Stop = server.Stop with { Prepare = PrepareStopAsync },
             Arguments = CreateArguments,
             Prepare = async (plan, cancellationToken) =>
             {
@@ -111,6 +112,12 @@ internal sealed class ServerLaunch(ServerOptions options)
     /// fails without TLS unless the client has an option for that. The link decrypts it there.
     /// </summary>
     private bool TurnsTlsOff(PlanContext plan) => plan.ObservesConnections && !GetProduct(plan).IsMySql && HasDefaultTls;
+
+    private Task PrepareStopAsync(IInstanceInfo instance, CancellationToken cancellationToken)
+    {
+        var server = GetContext((Instance)instance);
+        return server.Product.IsMySql ? IdleConnections.CloseAsync(server, cancellationToken) : Task.CompletedTask;
+    }
 
     private string? FindCacheKey(PlanContext plan, string? installed)
     {

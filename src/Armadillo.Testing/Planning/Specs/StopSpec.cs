@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.Identity;
 
 namespace Armadillo.Testing;
@@ -31,6 +32,13 @@ public sealed record StopSpec
     /// returned nor ended the process after half of the grace period, the signal is sent.
     /// </summary>
     public Func<IInstanceInfo, CancellationToken, Task>? Request { get; init; }
+
+    /// <summary>
+    /// For kits: a step that makes the graceful stop faster, and precedes it. Limited to 2 s; a failure is noted and changes nothing.
+    /// Default: nothing.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Func<IInstanceInfo, CancellationToken, Task>? Prepare { get; init; }
 
     /// <summary>
     /// The time between the stop request and SIGKILL. Default: 30 s; multiplied by the option TimeoutMultiplier. After a test that timed

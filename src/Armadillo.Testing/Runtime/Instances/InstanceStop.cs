@@ -13,6 +13,7 @@ internal sealed class InstanceStop(InstanceParts parts)
     private static readonly TimeSpan _hangTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan _diagnosisTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan _preparationTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _kitPreparationTimeout = TimeSpan.FromSeconds(2);
 
     private TimeSpan HangTimeout => parts.Host.Deadlines.Scale(_hangTimeout * parts.Plan.Spec.TimeoutMultiplier);
 
@@ -116,6 +117,13 @@ internal sealed class InstanceStop(InstanceParts parts)
             await Callback.RunAsync(
                 "a command before the stop", run.Process.PrepareStopAsync, deadline, cancellationToken, Deadlines.Setting)
                 .ConfigureAwait(false);
+            if (parts.Plan.Spec.Stop.Prepare is { } prepare)
+            {
+                deadline = parts.Host.Deadlines.After(_kitPreparationTimeout);
+                await Callback.RunAsync(
+                    "the step before the stop", token => prepare(parts.Instance, token), deadline, cancellationToken, Deadlines.Setting)
+                    .ConfigureAwait(false);
+            }
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {

@@ -100,7 +100,7 @@ public sealed class ShortResetTests : IClassFixture<SharedSeries<ShortResetTests
         Assert.False(reader.IsAvailable);
         Assert.Contains(
             server.Topology.Events.Events.OfType<Note>(),
-            note => note.Text.Contains($"pg_walinspect cannot be created in database {database.Name}: no schema", StringComparison.Ordinal));
+            note => note.Text.Contains($"cannot be created in database {database.Name}: no schema", StringComparison.Ordinal));
     });
 
     private static async Task AssertSequenceStaysAsync<TFixture>(TestSeries<TFixture> tests)

@@ -43,6 +43,12 @@ public sealed class TimeSummaryTests
     }
 
     [Fact]
+    public void Many_slow_resets_get_a_line_on_a_fast_machine_too() => Assert.StartsWith(
+        "[Shop] 20 of 20 resets were slow (2 s)",
+        Assert.Single(Describe(resetCount: 20, slowCount: 20, secondsEach: 0.1)),
+        StringComparison.Ordinal);
+
+    [Fact]
     public void Changes_of_different_tables_count_as_one_cause()
     {
         var summary = new TimeSummary();

@@ -8,6 +8,9 @@ internal sealed class TimeSummary
 {
     private const int MinSlowResets = 4;
 
+    /// <summary>So many are worth a line even if a fast machine has needed little time for them.</summary>
+    private const int NoticeableCount = 15;
+
     private static readonly TimeSpan _noticeableTime = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
@@ -174,7 +177,7 @@ internal sealed class TimeSummary
         from entry in entries
         group entry.Time.Ticks by (entry.Fixture, entry.Loss) into times
         let time = TimeSpan.FromTicks(times.Sum())
-        where time >= _noticeableTime
+        where time >= _noticeableTime || times.Count() >= NoticeableCount
         select (times.Key.Fixture, times.Key.Loss, times.Count(), time);
 
     private static string Format(string fixture, string what, TimeSpan time, TimeLoss loss) =>

@@ -10,6 +10,25 @@ public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
 {
     private const string Accounts = "SELECT group_concat(user, '@', host ORDER BY user, host) FROM mysql.user";
 
+    private static async Task AssertThatAStopOfTheInstanceInterruptsAWaitingStatementAsync(Instance server)
+    {
+        var address = $"{server.Access["connectionString"]};Pooling=false";
+        await using var holder = new MySqlConnection(address);
+        await holder.OpenAsync();
+        await using var take = new MySqlCommand("SELECT GET_LOCK('leader', 0)", holder);
+        await take.ExecuteScalarAsync();
+        var waiting = MariaDbQuery.RunAsync(address, "SELECT GET_LOCK('leader', 600)");
+        const string Waiters = "SELECT count(*) FROM information_schema.processlist WHERE state = 'User lock'";
+        while (!waiting.IsCompleted && await MariaDbQuery.RunAsync(address, Waiters) == "0")
+        {
+            await Task.Yield();
+        }
+
+        await server.StopAsync();
+
+        await Assert.ThrowsAsync<MySqlException>(() => waiting);
+    }
+
     private static readonly string _key = new('a', 32);
 
     private string Cache => Path.Combine(Root, "cache");
@@ -17,7 +36,7 @@ public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
     [Fact]
     [Slow]
     [Needs("mysql")]
-    public async Task A_cached_MySQL_has_its_own_identity_keys_and_password_and_its_stop_closes_idle_connections_first()
+    public async Task A_cached_MySQL_has_its_own_identity_keys_and_password_and_only_its_end_closes_idle_connections()
     {
         var spec = new MariaDbSpec { Executable = Prerequisites.MySqlServer, CacheDirectory = Cache, LoadTimeZones = false };
 
@@ -32,9 +51,11 @@ public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
 
         await using var idle = new MySqlConnection($"{second.Instance.Access["connectionString"]};Pooling=false");
         await idle.OpenAsync();
-        Assert.True((await second.Instance.StopAsync()).IsClean);
+        await second.Topology.StopAsync();
         var forced = $"Forcing close of thread {idle.ServerThread} ";
         Assert.DoesNotContain(second.Instance.Log.Tail(1000), line => line.Text.Contains(forced, StringComparison.Ordinal));
+
+        await AssertThatAStopOfTheInstanceInterruptsAWaitingStatementAsync(first.Instance);
 
         static bool HasInitialized(KitTopology server) =>
             server.Instance.Log.Tail(1000).Any(line => line.Text.Contains("Server Initialization", StringComparison.Ordinal));

@@ -27,8 +27,8 @@ internal sealed class MySqlBaseline(SqlBaselines all) : WholeServerBaseline(all)
                 .ConfigureAwait(false);
         var reason = mayDiffer ? await CompareDefinitionsAsync(session, cancellationToken).ConfigureAwait(false) : null;
 
-        // A connection with a lock may be in the middle of a long schema statement.
-        _compared = reason is null && check.Holders.Count == 0 ? (_compared.Last, check.Activity) : default;
+        // A schema statement that is still running, or waiting for a lock, will not be counted again.
+        _compared = reason is null && check is { Holders: [], HasRunningStatement: false } ? (_compared.Last, check.Activity) : default;
         for (var pass = 0; reason is null && pass < MaxPasses; pass++)
         {
             HashSet<TableName> restored = [];

@@ -10,6 +10,9 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 internal sealed record ServerCheck(
     List<string[]> Holders, HashSet<string> PreparedTransactions, List<string[]> Variables, Activity Activity)
 {
+    /// <summary>Whether another client of MySQL was running a statement after the counters were read.</summary>
+    public bool HasRunningStatement { get; private init; }
+
     public static async Task<ServerCheck> RunAsync(SqlSession session, CancellationToken cancellationToken)
     {
         // The holders come first, so the other results include all that an ended transaction has done.
@@ -19,9 +22,13 @@ internal sealed record ServerCheck(
                 [session.Product.IsMySql ? "XA RECOVER CONVERT XID" : "XA RECOVER FORMAT = 'SQL'"],
                 GlobalVariables.GetQueries(session.Product),
                 .. Activity.GetQueries(session.Product),
+                session.Product.IsMySql ? [SqlSession.OtherStatementsQuery] : [],
             ],
             cancellationToken).ConfigureAwait(false);
         var prepared = results[1].Select(row => string.Join(' ', row)).ToHashSet();
-        return new ServerCheck(results[0], prepared, results[2], Activity.Parse(results[3..]));
+        return new ServerCheck(results[0], prepared, results[2], Activity.Parse(results[3..^1]))
+        {
+            HasRunningStatement = results[^1].Count > 0,
+        };
     }
 }

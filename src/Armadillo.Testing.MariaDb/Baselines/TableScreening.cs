@@ -11,6 +11,11 @@ internal static class TableScreening
 
     private const int TablesPerQuery = 50;
 
+    /// <summary>The text has each table twice, and a test may have lowered <c>max_allowed_packet</c>.</summary>
+    private const int MaxQueryLength = 7_500;
+
+    private const string Union = " UNION ALL ";
+
     /// <summary>Returns the tables that may differ from the baseline, with or without uncommitted changes.</summary>
     public static async Task<List<SavedTable>> FindSuspectsAsync(
         SqlSession session, List<SavedTable> tables, CancellationToken cancellationToken)
@@ -22,14 +27,14 @@ internal static class TableScreening
         }
 
         var unchanged = new HashSet<SavedTable>();
-        foreach (var some in small.Chunk(TablesPerQuery))
+        foreach (var some in Split(small))
         {
             // The isolation level would stay for a later statement if this one had no table with transactions.
             var committed = some.Index().Where(table => table.Item.Table.IsTransactional).ToList();
             var sql = BuildQuery(some.Index(), firstNumber: 0);
             if (committed.Count > 0)
             {
-                sql += $"; {SavedTable.ReadCommitted} {BuildQuery(committed, firstNumber: some.Length)}";
+                sql += $"; {SavedTable.ReadCommitted} {BuildQuery(committed, firstNumber: some.Count)}";
             }
 
             var rows = await session.QueryAsync(sql, static row => (Number: row.GetInt32(0), Hash: row.GetString(1)), cancellationToken)
@@ -39,7 +44,7 @@ internal static class TableScreening
             {
                 var expected = saved.Rows.Select(row => row.Hash).ToList();
                 if (hashes[index].SequenceEqual(expected)
-                    && (!saved.Table.IsTransactional || hashes[some.Length + index].SequenceEqual(expected)))
+                    && (!saved.Table.IsTransactional || hashes[some.Count + index].SequenceEqual(expected)))
                 {
                     unchanged.Add(saved);
                 }
@@ -49,9 +54,35 @@ internal static class TableScreening
         return tables.FindAll(saved => !unchanged.Contains(saved));
     }
 
+    /// <summary>Leaves out a table that exceeds the limit by itself, so that it is compared alone.</summary>
+    private static List<List<SavedTable>> Split(List<SavedTable> tables)
+    {
+        List<List<SavedTable>> groups = [];
+        var length = 0;
+        foreach (var table in tables)
+        {
+            var own = BuildQuery([(TablesPerQuery, table)], firstNumber: TablesPerQuery).Length + Union.Length;
+            if (own > MaxQueryLength)
+            {
+                continue;
+            }
+
+            if (groups.Count == 0 || groups[^1].Count == TablesPerQuery || length + own > MaxQueryLength)
+            {
+                groups.Add([]);
+                length = 0;
+            }
+
+            groups[^1].Add(table);
+            length += own;
+        }
+
+        return groups;
+    }
+
     /// <summary>One row more than the baseline has is enough to show a difference.</summary>
     private static string BuildQuery(IEnumerable<(int Index, SavedTable Item)> tables, int firstNumber) => string.Join(
-        " UNION ALL ",
+        Union,
         from table in tables
         let saved = table.Item
         let hash = saved.Rows.Count == 0 ? "''" : saved.Table.RowHash

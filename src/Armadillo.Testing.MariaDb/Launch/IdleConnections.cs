@@ -6,7 +6,7 @@ namespace Armadillo.Testing.MariaDb.Launch;
 
 /// <summary>
 /// When MySQL shuts down and any client is connected, as the pool of an application is, it sleeps for 2 s and then closes the connection
-/// without a message. Closing the idle connections first saves that time. A running statement still gets the error of a shutdown.
+/// without a message. Closing the idle connections first saves that time.
 /// </summary>
 internal static class IdleConnections
 {
@@ -21,6 +21,12 @@ internal static class IdleConnections
         {
             var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
             await using var disposesSession = session.ConfigureAwait(false);
+            if (await session.QueryAsync(SqlSession.OtherStatementsQuery, cancellationToken).ConfigureAwait(false) is [_, ..])
+            {
+                // Such a statement must get the error of a shutdown, and not the lock of an idle connection.
+                return;
+            }
+
             var idle = await ListAsync(session, cancellationToken).ConfigureAwait(false);
             foreach (var connection in idle)
             {

@@ -40,8 +40,10 @@ internal sealed partial class InitialData(InstanceDirectories directories, strin
             return null;
         }
 
+        // MariaDB's installer creates an account for the name of the machine.
+        var machine = product.IsMySql ? "" : Environment.MachineName;
         return DirectoryCache.CreateKey(
-            [Environment.UserName, .. programs.OfType<string>(), .. ServerCommandLine.DescribeInitialization(product, arguments)]);
+            [Environment.UserName, machine, .. programs.OfType<string>(), .. ServerCommandLine.DescribeInitialization(product, arguments)]);
     }
 
     /// <summary>Identifies the build of an installed program; null if it is missing, or a script that may start any server.</summary>

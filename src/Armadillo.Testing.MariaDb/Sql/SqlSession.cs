@@ -9,6 +9,10 @@ namespace Armadillo.Testing.MariaDb.Sql;
 /// <summary>A connection of the kit. It is in no pool, and does not depend on the defaults that the server gives to sessions.</summary>
 internal sealed class SqlSession : IAsyncDisposable
 {
+    /// <summary>Finds the statements that other clients are running.</summary>
+    public const string OtherStatementsQuery = "SELECT id FROM information_schema.processlist "
+        + "WHERE id <> CONNECTION_ID() AND command NOT IN ('Sleep', 'Daemon') AND command NOT LIKE 'Binlog Dump%'";
+
     private const string Settings = """
         SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', autocommit = 1, completion_type = 0,
             sql_safe_updates = 0, sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1,

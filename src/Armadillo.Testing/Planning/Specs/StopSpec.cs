@@ -34,8 +34,8 @@ public sealed record StopSpec
     public Func<IInstanceInfo, CancellationToken, Task>? Request { get; init; }
 
     /// <summary>
-    /// For kits: a step that makes the graceful stop faster, and precedes it. Limited to 2 s; a failure is noted and changes nothing.
-    /// Default: nothing.
+    /// For kits: a step that makes the graceful stop faster when the whole topology ends. It does not precede the stop of one instance,
+    /// which a test may observe. Limited to 2 s; a failure is noted and changes nothing. Default: nothing.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<IInstanceInfo, CancellationToken, Task>? Prepare { get; init; }

@@ -117,7 +117,7 @@ internal sealed class InstanceStop(InstanceParts parts)
             await Callback.RunAsync(
                 "a command before the stop", run.Process.PrepareStopAsync, deadline, cancellationToken, Deadlines.Setting)
                 .ConfigureAwait(false);
-            if (parts.Plan.Spec.Stop.Prepare is { } prepare)
+            if (parts.Plan.Spec.Stop.Prepare is { } prepare && parts.Host.StoppingToken.IsCancellationRequested)
             {
                 deadline = parts.Host.Deadlines.After(_kitPreparationTimeout);
                 await Callback.RunAsync(

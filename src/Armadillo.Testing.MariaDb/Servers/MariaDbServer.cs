@@ -70,6 +70,9 @@ public sealed class MariaDbServer : IRecordableResource
     internal Task<bool> IsWaitingForLockAsync(long connection, CancellationToken cancellationToken) =>
         MariaDbLocks.IsWaitingAsync(_context, connection, cancellationToken);
 
+    internal Task<IReadOnlyDictionary<string, string>> ListStoredFunctionsAsync(CancellationToken cancellationToken) =>
+        Records.StoredFunctions.ListAsync(_context, cancellationToken);
+
     /// <summary>Returns the running queries, and the slow ones since the start. On an existing server, only those of the tests.</summary>
     internal async Task<IReadOnlyList<string>> DescribeQueriesAsync(CancellationToken cancellationToken)
     {

@@ -276,6 +276,10 @@ public sealed record MariaDbSpec : ITopologySpec
         .WithRecordReader(static server => server.Instance, static server => server.CreateRecordReader())
         .WithResourceReader<TestMariaDb>(static (server, database) => server.CreateRecordReader(database))
         .WithLockProbe(static server => [server.Instance], static (server, _, id, token) => server.IsWaitingForLockAsync(id, token))
+        .WithFunctionProbe(
+            static server => [server.Instance],
+            static (_, _, _, _) => Records.StoredFunctions.ReadAccessAsync(),
+            static (server, _, _, token) => server.ListStoredFunctionsAsync(token))
         .WithTestResource(
             static (server, token) => server.CreateTestDatabaseAsync(token), static (_, test) => test.DisposeAsync().AsTask())
         .WithBaseline(static server => server.Baselines.Create())

@@ -7,8 +7,8 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// <summary>Names what a test has created, altered or dropped, for the line about a slow reset. It decides nothing.</summary>
 internal static class ChangedObjects
 {
-    /// <summary>Returns the lowest ID of a transaction that the current snapshot does not see.</summary>
-    public const string HorizonQuery = "pg_snapshot_xmin(pg_current_snapshot())::xid::text::bigint";
+    /// <summary>Returns the lowest ID of a transaction that begins after the current snapshot.</summary>
+    public const string HorizonQuery = "pg_snapshot_xmax(pg_current_snapshot())::xid::text::bigint";
 
     private const int MaxNames = 5;
 

@@ -26,7 +26,10 @@ internal sealed class DatabaseBaseline(
     private readonly TableGrowth _growth = new();
     private readonly UnwritableRelations _unwritable = new();
     private readonly List<string> _keptObjects = [];
-    private long _horizon;
+    private long _capturedHorizon;
+
+    /// <summary>Null unless new objects were kept since the capture.</summary>
+    private long? _keptHorizon;
     private DatabaseSchema _capturedSchema = new([], Rows: null);
     private DatabaseSchema _schema = new([], Rows: null);
     private List<Relation> _capturedRelations = [];
@@ -79,13 +82,14 @@ internal sealed class DatabaseBaseline(
         _relations = _capturedRelations = await Relation.ListAsync(connection, server.Exclusions, cancellationToken).ConfigureAwait(false);
         _foreignStorage = (await connection.QueryAsync(OtherStorageQuery, row => row.GetString(0), cancellationToken).ConfigureAwait(false))
             .FirstOrDefault();
-        (LastObjectId, _horizon) = (await connection.QueryAsync(
+        (LastObjectId, _capturedHorizon) = (await connection.QueryAsync(
             $"SELECT ({NewObjects.LastIdQuery}), {ChangedObjects.HorizonQuery}",
             row => (row.GetFieldValue<uint>(0), row.GetInt64(1)),
             cancellationToken).ConfigureAwait(false))[0];
         var checksums = await HashCatalogsAsync(connection, cancellationToken).ConfigureAwait(false);
         _schema = _capturedSchema = await DatabaseSchema
             .ReadAsync(connection, catalogs, checksums, server.Spec.KeepNewObjects, cancellationToken).ConfigureAwait(false);
+        _keptHorizon = null;
         var tables = _relations.Where(relation => relation.Kind == RelationKind.Table);
         await _rows.SaveAsync(connection, tables, wal.IsAvailable, cancellationToken).ConfigureAwait(false);
         await _growth.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
@@ -109,7 +113,7 @@ internal sealed class DatabaseBaseline(
     /// <summary>Notes that the data directory is that of the baseline again.</summary>
     public void OnRestored()
     {
-        (_relations, _schema) = (_capturedRelations, _capturedSchema);
+        (_relations, _schema, _keptHorizon) = (_capturedRelations, _capturedSchema, null);
         _keptObjects.Clear();
         _rows.LargeTables.ForEach(table => table.OnRestored());
     }
@@ -312,12 +316,15 @@ internal sealed class DatabaseBaseline(
                 NoteSchemaChange(created.Any(relation => relation.Kind == RelationKind.Table));
                 var gone = _capturedRelations.Select(relation => relation.PlainName)
                     .Except(_relations.Select(relation => relation.PlainName));
-                var objects = await ChangedObjects.DescribeAsync(connection, _horizon, gone, cancellationToken).ConfigureAwait(false);
+                var objects = await ChangedObjects.DescribeAsync(connection, _keptHorizon ?? _capturedHorizon, gone, cancellationToken)
+                    .ConfigureAwait(false);
                 var place = name == server.Queue.MainDatabase.Name ? "" : $" of database {name}";
                 return $"the test changed the schema{place} ({objects ?? $"objects in {changedCatalogs}"})";
             }
 
             _schema = extended;
+            _keptHorizon = (await connection.QueryAsync($"SELECT {ChangedObjects.HorizonQuery}", row => row.GetInt64(0), cancellationToken)
+                .ConfigureAwait(false))[0];
             var added = changed.ExceptBy(_capturedRelations.Select(relation => relation.Id), relation => relation.Id);
             var kept = added.Select(relation => relation.PlainName).Except(_keptObjects).ToList();
             _keptObjects.AddRange(

@@ -10,7 +10,7 @@ namespace Armadillo.Testing.Postgres.Pooling;
 /// <remarks>PgBouncer logs that only among its debug messages. Npgsql reports each new connection with the name of its pool.</remarks>
 internal sealed class DroppedOptions : IDisposable
 {
-    private const string Warning = "a connection has Options, which PgBouncer ignores here, except for the parameters that it tracks. "
+    private const string Warning = "a connection has Options, which PgBouncer ignores here. From 1.20 on, it applies only a few. "
         + "To refuse such a connection as an unconfigured PgBouncer does, set PgBouncerSettings[\"ignore_startup_parameters\"] to "
         + "\"extra_float_digits\". To keep the effect, use ALTER ROLE … SET.";
 

@@ -26,12 +26,12 @@ internal static class PostgresFunctions
 
     /// <summary>A body in the form of the SQL standard is only in the whole definition. A strict function may not run.</summary>
     private const string BodiesQuery = """
-        SELECT lower(proname::text), max(CASE
+        SELECT lower(proname::text), CASE WHEN count(*) > 1 THEN '' ELSE max(CASE
             WHEN lanname NOT IN ('sql', 'plpgsql') OR (proisstrict AND pronargs > 0) THEN ''
             WHEN prosrc <> '' THEN prosrc
-            ELSE coalesce(substring(pg_catalog.pg_get_functiondef(p.oid) FROM E'\n(BEGIN ATOMIC.*)'), '') END)
+            ELSE coalesce(substring(pg_catalog.pg_get_functiondef(p.oid) FROM E'\n(BEGIN ATOMIC.*)'), '') END) END
         FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = p.prolang
-        WHERE lower(proname::text) = ANY ($1) GROUP BY 1 HAVING count(*) = 1
+        WHERE lower(proname::text) = ANY ($1) GROUP BY 1
         """;
 
     public static IEnumerable<Instance> ListInstances(PostgresServer server) =>

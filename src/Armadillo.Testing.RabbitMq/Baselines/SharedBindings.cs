@@ -16,15 +16,27 @@ internal static class SharedBindings
         List<Definition> before, List<Definition> after, IEnumerable<Address> queuesInUse)
     {
         var added = after.Without(before);
-        var rebound = added.Where(IsBinding).Select(binding => binding.Queue).OfType<Address>().Except(queuesInUse).ToHashSet();
-        return after.Without(added).Where(binding => IsBinding(binding) && binding.Queue is { } queue && rebound.Contains(queue))
-            .DistinctBy(binding => binding.Queue).Select(binding => (binding.Queue!, Describe(binding)));
+        var queuesBySource = after.Where(binding => binding is { Source: not null, Queue: not null })
+            .ToLookup(binding => binding.Source!, binding => binding.Queue!);
+        var rebound = added.SelectMany(ListFedQueues).Except(queuesInUse).ToHashSet();
+        var findings =
+            from binding in after.Without(added)
+            from queue in ListFedQueues(binding)
+            where rebound.Contains(queue)
+            select (Queue: queue, Text: Describe(queue, binding));
+        return findings.DistinctBy(finding => finding.Queue);
+
+        // MassTransit puts an exchange of the same name in front of each queue, and subscribes by binding that exchange.
+        IEnumerable<Address> ListFedQueues(Definition definition) => definition switch
+        {
+            { Source: { } source, Queue: { } queue } => source == queue ? [] : [queue],
+            { Source: not null, Exchange: { } exchange } => queuesBySource[exchange],
+            _ => [],
+        };
     }
 
-    private static bool IsBinding(Definition definition) => definition.Section == "bindings";
-
-    private static string Describe(Definition binding) =>
-        $"the queue {binding.Queue!.Name} got a new binding during a test, and still had one from an earlier test (exchange "
+    private static string Describe(Address queue, Definition binding) =>
+        $"the queue {queue.Name} got a new binding during a test, and still had one from an earlier test (exchange "
         + $"{binding["source"]}, routing key '{binding["routing_key"]}'), so it receives those messages too. The reset keeps new queues "
         + "and bindings for the application. If your tests declare this queue, give each test its own: "
         + "var queue = (await channel.QueueDeclareAsync()).QueueName;";

@@ -38,6 +38,7 @@ public sealed class QuotedMarkerTests
     [InlineData("INSERT INTO t VALUES ('it\\'s');\n-- migrate:down\nDELETE FROM t WHERE a = 'it\\'s';")]
     [InlineData("DELIMITER $$\nSELECT 1 $$ SELECT 2 $$\n-- migrate:down\nDELETE FROM t $$")]
     [InlineData("-- migrate:up\nSELECT 'a;\n-- migrate:down\nDELETE FROM t; SELECT ';")]
+    [InlineData("-- @DELIMITER $$\nSELECT 1;\n-- //@UNDO\n-- @DELIMITER $$\nDELETE FROM t;")]
     [InlineData("SELECT 'unclosed;\n-- migrate:down\nDELETE FROM t;")]
     public void Where_the_quotes_are_in_doubt_a_marker_counts(string sql) =>
         Assert.DoesNotContain("DELETE", MigrationFiles.RemoveDownPart(sql), StringComparison.Ordinal);

@@ -70,13 +70,19 @@ internal static partial class QuotedMarkers
         var visible = positions.FindAll(position => !quoted.Contains(position));
         var losesDownSection = lastUnsure >= 0 && visible.FindLastIndex(position => position < lastUnsure) is >= 0 and var before
             && !IsDown(visible[before]) && !visible.Exists(position => position > lastUnsure && IsDown(position));
-        return scanner.IsInDoubt || losesDownSection ? [] : quoted;
+
+        // The files of MyBatis and tern have no up marker.
+        var losesSeparator = !visible.Exists(IsDown) && quoted.Any(position => Separator().IsMatch(text, position));
+        return scanner.IsInDoubt || losesDownSection || losesSeparator ? [] : quoted;
 
         bool IsDown(int position) => !UpWord().IsMatch(text, position);
     }
 
     [GeneratedRegex(@"\G--[ \t-]*(migrate:|\+\w+[ \t]+|!)?up", ScriptText.MarkerOptions)]
     private static partial Regex UpWord();
+
+    [GeneratedRegex(@"\G--[ \t-]*(//|create above)", ScriptText.MarkerOptions)]
+    private static partial Regex Separator();
 
     [GeneratedRegex(
         @"(^|(?<=\r))[ \t]*(?<hyphens>--)[ \t-]*"

@@ -95,6 +95,7 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
         {
             RelatedPorts = relatedTargets.Select(target => target.Port).ToHashSet(),
             HasApplication = topology.Activity.Hosts.Any(),
+            HasApplicationInstance = servers.Count < topology.Instances.Count,
             HasOneUser = topology.Parts.Use.HasOneUser,
             Servers = servers.Select(server => server.Name).ToHashSet(),
             ServersWithPeers = withPeers.Select(server => server.Name).ToHashSet(),

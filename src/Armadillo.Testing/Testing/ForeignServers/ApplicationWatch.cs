@@ -173,6 +173,11 @@ public sealed class ApplicationWatch
         if (!_verdicts.TryGetValue(connection, out var use))
         {
             _servers.FindAll(server => server.IsAt(connection.Address)).ForEach(NoteUsed);
+            foreach (var server in _servers.Where(server => server.IsBehindPoolerAt(connection.Address)))
+            {
+                _uses?.NoteDirectUse(_application, server, _testBed.FixtureName, _rules.FindReadKey(connection.Address, server));
+            }
+
             use = _verdicts.GetOrAdd(connection, _rules.FindUse(connection));
         }
 
@@ -218,9 +223,9 @@ public sealed class ApplicationWatch
     /// <summary>Counts the use of a link where the execution context cannot show the caller.</summary>
     internal void NoteUsedLinks()
     {
-        foreach (var server in _servers.Where(server => server.PoolerName is not null))
+        foreach (var server in _servers.Where(server => server is { PoolerName: not null, MayHaveUsedPooler: true }))
         {
-            _uses?.NotePooler(_application, server, _testBed.FixtureName);
+            _uses?.NotePoolerUsed(_application, server.Name);
         }
 
         foreach (var server in _servers.Where(server => _uses?.WasUsed(_application, server.Name) is false))

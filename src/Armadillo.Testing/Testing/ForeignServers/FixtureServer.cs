@@ -77,6 +77,9 @@ internal sealed class FixtureServer
             || address.Host.StartsWith(instance.Directories.Root, StringComparison.Ordinal);
     }
 
+    /// <summary>Returns whether the server has a pooler, and an address leads to the server that it stands in front of.</summary>
+    public bool IsBehindPoolerAt(HostAndPort address) => Pooler is not null && IsAt(_topology[Name], address);
+
     public bool IsAt(HostAndPort address) => _instances.Exists(instance => IsAt(instance, address));
 
     /// <summary>Returns the code that replaces a configured value with the address of this server.</summary>

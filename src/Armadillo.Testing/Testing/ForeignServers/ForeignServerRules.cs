@@ -102,6 +102,10 @@ internal sealed class ForeignServerRules(
         return DescribeConnection(server, address, values) with { OpenFor = server };
     }
 
+    /// <summary>Returns a key that leads to an address and that the application has read, preferably the usual one; else null.</summary>
+    public string? FindReadKey(HostAndPort address, FixtureServer server) => FindValues(address, defaultPort: null)
+        .Where(value => _readKeys.ContainsKey(value.Key) && value.PortKey is null).MaxBy(value => NamesServer(value, server))?.Key;
+
     private static Topology? FindTopology(HostAndPort address) => address.IsLoopback ? TopologyPorts.Find(address.Port!.Value) : null;
 
     private static bool NamesServer(ConfiguredValue value, FixtureServer server) =>

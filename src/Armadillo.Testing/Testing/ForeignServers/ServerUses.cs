@@ -17,24 +17,22 @@ internal sealed class ServerUses
 
     public bool WasUsed(Type application, string server) => _used.ContainsKey((application, server));
 
-    public void NotePooler(Type application, FixtureServer server, string fixture)
-    {
-        if (server.MayHaveUsedPooler)
-        {
-            _poolerWarnings[(application, server.Name)] = null;
-            return;
-        }
+    public void NotePoolerUsed(Type application, string server) => _poolerWarnings[(application, server)] = null;
 
-        _poolerWarnings.TryAdd(
-            (application, server.Name),
-            $"[{fixture}] warning: nothing has used {server.PoolerName} in this run, because the application connects directly to "
-            + $"{server.Name}. To test it behind the pooler, add this to the constructor of {fixture}: "
-            + $"Settings[\"ConnectionStrings:{server.Name}\"] = \"{{{server.PoolerName}:connectionString}}\";");
-    }
+    /// <summary>Notes that an application has connected to a server past its pooler.</summary>
+    /// <param name="application">The application.</param>
+    /// <param name="server">The server.</param>
+    /// <param name="fixture">The name of the fixture.</param>
+    /// <param name="key">The key from which it has read the address; null if that is not known.</param>
+    public void NoteDirectUse(Type application, FixtureServer server, string fixture, string? key) => _poolerWarnings.TryAdd(
+        (application, server.Name),
+        $"[{fixture}] warning: nothing has used {server.PoolerName} in this run, because the application connects directly to "
+        + $"{server.Name}. To test it behind the pooler, add this to the constructor of {fixture}: "
+        + $"Settings[\"{key ?? $"ConnectionStrings:{server.Name}"}\"] = \"{{{server.PoolerName}:connectionString}}\";");
 
     public List<string> DescribeUnused() =>
     [
-        .. _poolerWarnings.Where(pooler => _used.ContainsKey(pooler.Key)).Select(pooler => pooler.Value).OfType<string>().Order(),
+        .. _poolerWarnings.Values.OfType<string>().Order(StringComparer.Ordinal),
         .. from offer in _fixtureNames
            where !_used.ContainsKey(offer.Key)
            let server = offer.Key.Server

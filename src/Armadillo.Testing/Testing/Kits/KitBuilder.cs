@@ -239,7 +239,9 @@ public sealed class KitBuilder<TServer>
     /// <summary>Lets a recording also find the tables that a function changes when an insert, update or deletion calls it.</summary>
     /// <param name="getInstances">Returns the instances to which clients connect.</param>
     /// <param name="readAsync">Gets the server, a database, and names in lower case. It returns those that it knows.</param>
-    /// <param name="readBodiesAsync">Gets the same, and returns the SQL in the bodies of those functions that have no overload.</param>
+    /// <param name="readBodiesAsync">
+    /// Gets the same, and returns the SQL in the body of each such function, or an empty text. A missing name counts as built in.
+    /// </param>
     public KitBuilder<TServer> WithFunctionProbe(
         Func<TServer, IEnumerable<Instance>> getInstances,
         Func<TServer, string, IReadOnlyList<string>, CancellationToken, Task<IReadOnlyDictionary<string, FunctionAccess>>> readAsync,

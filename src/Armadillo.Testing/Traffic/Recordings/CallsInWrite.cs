@@ -20,7 +20,8 @@ internal sealed record CallsInWrite(string Name, FunctionAccess Access, IReadOnl
             return null;
         }
 
-        var names = FunctionCatalog.ListCalls(statement).Where(name => functions.GetAccess(request, name) != FunctionAccess.None).ToList();
+        var names = FunctionCatalog.ListCalls(statement)
+            .Where(name => functions.GetAccess(request, name) != FunctionAccess.None && !functions.IsBuiltIn(request, name)).ToList();
         if (names.Count == 0)
         {
             return null;

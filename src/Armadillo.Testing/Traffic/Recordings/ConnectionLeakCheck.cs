@@ -100,7 +100,9 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
 
         if (!target.IsForTests)
         {
-            return $"the pool for {target.Server} is in another process. Only transactions were checked.";
+            // Only Linux shows the caller, which may be a connection pooler.
+            var isOfApplication = scope.HasApplicationInstance || !scope.ServersWithPeers.Contains(target.Server);
+            return isOfApplication ? $"the pool for {target.Server} is in another process. Only transactions were checked." : null;
         }
 
         // A driver that reports only changes says nothing about a connection that the test has opened earlier.

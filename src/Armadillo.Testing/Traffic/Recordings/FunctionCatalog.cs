@@ -24,15 +24,6 @@ internal sealed class FunctionCatalog
     /// <summary>After these words, a statement of a body may not run.</summary>
     private static readonly string[] _branches = ["IF", "CASE", "LOOP", "WHILE", "FOR", "FOREACH", "EXIT", "RETURN", "EXCEPTION"];
 
-    /// <summary>Built-in functions that are common in writes, on servers that no kit asks about their functions.</summary>
-    private static readonly string[] _valueFunctions =
-    [
-        "addtime", "adddate", "aes_encrypt", "bin_to_uuid", "compress", "conv", "convert_tz", "crc32", "curtime", "from_base64",
-        "inet_aton", "inet6_aton", "json_array_append", "json_merge_patch", "last_day", "locate", "point", "sec_to_time", "sha", "sha1",
-        "sha2", "st_geomfromgeojson", "st_geomfromwkb", "str_to_date", "subdate", "substring_index", "to_base64", "truncate", "utc_date",
-        "uuid_short", "uuid_to_bin",
-    ];
-
     private readonly Dictionary<(string Server, string? Database), IReadOnlyDictionary<string, FunctionAccess>> _databases = [];
     private readonly Dictionary<(string Server, string? Database), IReadOnlyDictionary<string, string>> _bodies = [];
     private readonly ConcurrentDictionary<string, List<RequestStatement>> _firstWrites = [];
@@ -66,7 +57,7 @@ internal sealed class FunctionCatalog
         }
 
         // In a write, a list of columns or values can follow these words.
-        string[] others = ["insert", "value", .. _valueFunctions, .. statement.Tables.Select(access => access.Table)];
+        string[] others = ["insert", "value", .. statement.Tables.Select(access => access.Table)];
         return calls.Except(others, StringComparer.OrdinalIgnoreCase);
     }
 
@@ -77,6 +68,10 @@ internal sealed class FunctionCatalog
     public FunctionAccess GetAccess(ObservedRequest request, string name) =>
         _databases.GetValueOrDefault((request.Server, request.Database))?.GetValueOrDefault(name, FunctionAccess.Write)
         ?? FunctionAccess.Write;
+
+    /// <summary>Returns whether the server has said that no user has defined a function of a name which may write.</summary>
+    public bool IsBuiltIn(ObservedRequest request, string name) => GetAccess(request, name) == FunctionAccess.Write
+        && _bodies.GetValueOrDefault((request.Server, request.Database))?.ContainsKey(name) is false;
 
     /// <summary>Returns the writes that each call of a function runs, as far as its body shows them.</summary>
     public List<RequestStatement> ListFirstWrites(ObservedRequest request, string name, SqlDialect dialect) =>
@@ -126,7 +121,7 @@ internal sealed class FunctionCatalog
         {
             var known = await probe.ReadAsync(database, names, timeout.Token).ConfigureAwait(false);
             _databases[(probe.Server, database)] = known;
-            var writing = names.FindAll(name => known.GetValueOrDefault(name) == FunctionAccess.Write);
+            var writing = names.FindAll(name => known.GetValueOrDefault(name, FunctionAccess.Write) == FunctionAccess.Write);
             if (needsBodies && writing.Count > 0 && probe.ReadBodiesAsync is { } readBodiesAsync)
             {
                 _bodies[(probe.Server, database)] = await readBodiesAsync(database, writing, timeout.Token).ConfigureAwait(false);

@@ -22,6 +22,9 @@ internal sealed record RecordingScope(IReadOnlyList<LinkTarget> Targets, string?
     /// <summary>Whether an application runs in the test process.</summary>
     public required bool HasApplication { get; init; }
 
+    /// <summary>Whether an application runs in another process.</summary>
+    public required bool HasApplicationInstance { get; init; }
+
     /// <summary>
     /// Returns whether a connection only serves another server. What a connection pooler forwards counts unless the pooler is recorded too.
     /// </summary>

@@ -1,13 +1,14 @@
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Recordings;
 using Armadillo.Testing.Recordings.Results;
+using Armadillo.Testing.RequestFailures;
 using MySqlConnector;
 
 namespace Armadillo.Testing.Kits.Tests;
 
 /// <summary>The tests of the kit itself have the oldest MySqlConnector, which has no counters.</summary>
 [Needs("mariadbd")]
-public sealed class MariaDbLeakTests(TestMariaDb database) : IClassFixture<MariaDbLeakTests.Observed>
+public sealed class MariaDbRecordingTests(TestMariaDb database) : IClassFixture<MariaDbRecordingTests.Observed>
 {
     [Fact]
     public async Task The_counters_of_the_driver_show_a_leaked_connection()
@@ -34,6 +35,19 @@ public sealed class MariaDbLeakTests(TestMariaDb database) : IClassFixture<Maria
         sent.AssertNothingLeftOpen();
 
         Assert.Contains("MySqlConnector 2.3.0 or later", Assert.Single(sent.Content.Context.Warnings.Printed), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("dayofyear(now())", false)]
+    [InlineData("next_number()", true)]
+    public async Task Only_a_stored_function_in_a_write_gets_a_warning(string call, bool warns)
+    {
+        await database.ExecuteAsync("CREATE TABLE numbers (n int); CREATE FUNCTION next_number() RETURNS int DETERMINISTIC RETURN 1");
+
+        var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync($"INSERT INTO numbers VALUES ({call})"));
+        sent.AssertExactly(0, Requests.Writing("orders"));
+
+        Assert.Equal(warns, sent.Content.Context.Warnings.Printed.Count > 0);
     }
 
     [ObserveConnections]

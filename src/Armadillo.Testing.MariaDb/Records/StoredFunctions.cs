@@ -16,8 +16,8 @@ internal static class StoredFunctions
     {
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
-        var rows = await session.QueryAsync(
-            "SELECT routine_name FROM information_schema.routines WHERE routine_type = 'FUNCTION'", cancellationToken).ConfigureAwait(false);
+        const string Query = "SELECT routine_name FROM information_schema.routines WHERE routine_type = 'FUNCTION'";
+        var rows = await session.QueryAsync(Query, cancellationToken).ConfigureAwait(false);
         return rows.Select(row => row[0].ToLowerInvariant()).Distinct().ToDictionary(name => name, _ => "");
     }
 }

@@ -31,6 +31,15 @@ internal static class Reset
                 new MariaDbSpec { Name = "db", Migrations = [MariaDbMigration.FromSql(schema)] },
                 static text => new MySqlConnection(text),
                 new RespawnerOptions { DbAdapter = DbAdapter.MySql, SchemasToInclude = ["app"] });
+            if (Environment.GetEnvironmentVariable("MYSQL_SERVER_DIRECTORY") is { Length: > 0 } directory)
+            {
+                var executable = Path.Combine(directory, "mysqld");
+                await MeasureAsync(
+                    $"MySQL, {count} tables",
+                    new MariaDbSpec { Name = "db", Executable = executable, Migrations = [MariaDbMigration.FromSql(schema)] },
+                    static text => new MySqlConnection(text),
+                    new RespawnerOptions { DbAdapter = DbAdapter.MySql, SchemasToInclude = ["app"] });
+            }
         }
     }
 

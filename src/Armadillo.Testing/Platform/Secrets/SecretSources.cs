@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Native;
 
@@ -53,17 +54,25 @@ internal static partial class SecretSources
     /// <param name="directory">Directory of a topology. It may have been deleted.</param>
     public static IReadOnlyList<string> FindInFiles(string directory) => FileErrors.ReadOr<IReadOnlyList<string>>([], () =>
     {
-        // Some servers make all their data private, PostgreSQL even the file with its command line. A strict umask does that to logs.
         var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2, IgnoreInaccessible = true };
+        var files = new FileSystemEnumerable<string>(directory, static (ref entry) => entry.ToFullPath(), options)
+        {
+            ShouldIncludePredicate = static (ref entry) => !entry.IsDirectory && !IsSkipped(Path.GetFileName(entry.Directory)),
+
+            // An instance may have such a name too, and the directories below its own are searched.
+            ShouldRecursePredicate = static (ref entry) =>
+                !IsSkipped(entry.FileName) || entry.Directory.Length == entry.RootDirectory.Length,
+        };
         return
         [
-            .. Directory.EnumerateFiles(directory, "*", options)
-                .Where(path => Path.GetFileName(Path.GetDirectoryName(path)) is not ("data" or "log"))
-                .Select(ReadPrivateFile).OfType<string>()
+            .. files.Select(ReadPrivateFile).OfType<string>()
                 .SelectMany(text => text.Split(_wordSeparators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
                 .Where(word => word.Length >= MinWordLength),
         ];
     });
+
+    /// <summary>Some servers make all their data private, PostgreSQL even its command line. A strict umask does that to logs.</summary>
+    private static bool IsSkipped(ReadOnlySpan<char> directory) => directory is "data" or "log";
 
     private static IEnumerable<string> FindByName(IEnumerable<KeyValuePair<string, string>> namedValues) => namedValues
         .Where(named => SecretNames.IsSecret(named.Key) && !_directoryVariables.Contains(named.Key))

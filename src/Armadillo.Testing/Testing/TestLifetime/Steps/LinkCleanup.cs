@@ -61,8 +61,12 @@ internal static class LinkCleanup
     /// <summary>Returns the instances that the test has suspended, and those that use them. Requests may have piled up there.</summary>
     private static List<Instance> FindStalled(Topology topology)
     {
+        // Reverse would copy the events of all earlier tests.
+        var events = topology.Events.Events;
+        var newestFirst = Enumerable.Range(1, events.Count).Select(age => events[^age]);
+
         // Only the suspensions of this library have a reason.
-        var names = topology.Events.Events.Reverse().TakeWhile(e => e is not TestStarted)
+        var names = newestFirst.TakeWhile(e => e is not TestStarted)
             .Where(e => e is InstanceStateChanged { To: nameof(InstanceState.Suspended), Reason: null })
             .Select(e => e.Instance).ToHashSet();
         var suspended = topology.Instances.Where(instance => names.Contains(instance.Name)).ToList();

@@ -16,8 +16,9 @@ internal static class OwnConnections
             return null;
         }
 
-        return TcpTable.FindInode(new IPEndPoint(IPAddress.Loopback, clientPort), new IPEndPoint(address, server.Port)) is { } inode
-            ? OpenSockets.Holds(Environment.ProcessId, inode)
+        var ends = (new IPEndPoint(IPAddress.Loopback, clientPort), new IPEndPoint(address, server.Port));
+        return TcpTable.Find([ends]).GetValueOrDefault(ends) is { IsHeld: true } socket
+            ? OpenSockets.Holds(Environment.ProcessId, socket.Inode)
             : null;
     }
 }

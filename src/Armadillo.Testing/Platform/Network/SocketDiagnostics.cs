@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Globalization;
+using System.Net;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Armadillo.Testing.Native;
@@ -6,7 +8,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Armadillo.Testing.Network;
 
-/// <summary>Asks the kernel for the byte counters of the TCP connections in this network namespace, as ss does (sock_diag(7)).</summary>
+/// <summary>Asks the kernel about the TCP sockets in this network namespace, as ss does (sock_diag(7)).</summary>
 [SupportedOSPlatform("linux")]
 internal static partial class SocketDiagnostics
 {
@@ -21,32 +23,75 @@ internal static partial class SocketDiagnostics
     private const int HeaderLength = 16;
     private const int AttributeHeaderLength = 4;
     private const int MaxDatagramLength = 32 * 1024;
+    private const ushort SingleRequestFlags = 0x1;
     private const ushort DumpRequestFlags = 0x301;
     private const ushort DoneMessage = 3;
     private const ushort SocketMessage = 20;
 
     // struct inet_diag_req_v2 and struct inet_diag_msg in linux/inet_diag.h
     private const int RequestLength = 56;
-    private const int CookieOffset = 44;
+    private const int RequestIdOffset = 8;
+    private const int StateOffset = 1;
+    private const int MessageIdOffset = 4;
+    private const int UnreadBytesOffset = 56;
     private const int InodeOffset = 68;
     private const int AttributesOffset = 72;
     private const ushort TcpInfoAttribute = 2;
 
-    // struct tcp_info in linux/tcp.h. The last two fields exist since Linux 4.19.
-    private const int StateOffset = 0;
-    private const int BytesReceivedOffset = 128;
-    private const int BytesSentOffset = 200;
-    private const int BytesRetransmittedOffset = 208;
+    // struct inet_diag_sockid
+    private const int LocalPortOffset = 0;
+    private const int RemotePortOffset = 2;
+    private const int LocalAddressOffset = 4;
+    private const int RemoteAddressOffset = 20;
+    private const int CookieOffset = 40;
+    private const ulong AnyCookie = ulong.MaxValue;
 
-    /// <summary>One bit for each state: CLOSE_WAIT, LAST_ACK and CLOSING.</summary>
-    private const int StatesClosedByPeer = (1 << 8) | (1 << 9) | (1 << 11);
-
-    /// <summary>ESTABLISHED, FIN_WAIT1, FIN_WAIT2 and the states above. Sockets in the other states have no counters to read.</summary>
-    private const int ConnectedStates = (1 << 1) | (1 << 4) | (1 << 5) | StatesClosedByPeer;
-
-    /// <summary>Reads the counters of all connections that are open in some process.</summary>
+    /// <summary>Lists the sockets in some states.</summary>
+    /// <param name="states">The states.</param>
+    /// <param name="withInfo">Whether to fill <see cref="TcpSocket.Info"/>.</param>
     /// <exception cref="IOException">The kernel does not report them.</exception>
-    public static List<TcpCounters> ReadConnections()
+    public static List<TcpSocket> List(IEnumerable<TcpSocketState> states, bool withInfo = false)
+    {
+        using var netlink = Open();
+        var sockets = new List<TcpSocket>();
+        var buffer = new byte[MaxDatagramLength];
+        foreach (var family in (byte[])[IPv4Family, IPv6Family])
+        {
+            var request = CreateRequest(DumpRequestFlags, family);
+            request[HeaderLength + 2] = (byte)(withInfo ? 1 << (TcpInfoAttribute - 1) : 0);
+            MemoryMarshal.Write(request.AsSpan(HeaderLength + 4), states.Sum(state => 1 << (int)state));
+            Send(netlink, request);
+            var hasMore = true;
+            while (hasMore)
+            {
+                hasMore = ParseDatagram(Receive(netlink, buffer), sockets);
+            }
+        }
+
+        return sockets;
+    }
+
+    /// <summary>Looks up one end of an IPv4 connection. The kernel may respond with a listener, or with a dual-stack socket.</summary>
+    /// <returns><see langword="null"/> when there is no such socket, and also when the kernel does not report it.</returns>
+    /// <exception cref="IOException">The kernel cannot be asked.</exception>
+    public static TcpSocket? Find(IPEndPoint local, IPEndPoint remote)
+    {
+        var request = CreateRequest(SingleRequestFlags, IPv4Family);
+        var id = request.AsSpan(HeaderLength + RequestIdOffset);
+        BinaryPrimitives.WriteUInt16BigEndian(id[LocalPortOffset..], (ushort)local.Port);
+        BinaryPrimitives.WriteUInt16BigEndian(id[RemotePortOffset..], (ushort)remote.Port);
+        local.Address.GetAddressBytes().CopyTo(id[LocalAddressOffset..]);
+        remote.Address.GetAddressBytes().CopyTo(id[RemoteAddressOffset..]);
+        MemoryMarshal.Write(id[CookieOffset..], AnyCookie);
+
+        using var netlink = Open();
+        Send(netlink, request);
+        var response = Receive(netlink, stackalloc byte[1024]);
+        var isFound = MemoryMarshal.Read<ushort>(response[4..]) == SocketMessage;
+        return isFound ? ParseSocket(response.Slice(HeaderLength, AttributesOffset)) : null;
+    }
+
+    private static SafeFileHandle Open()
     {
         var descriptor = CreateSocket(NetlinkFamily, DatagramCloseOnExec, SockDiagProtocol);
         if (descriptor < 0)
@@ -54,35 +99,25 @@ internal static partial class SocketDiagnostics
             throw CreateError("socket");
         }
 
-        using var socket = new SafeFileHandle(descriptor, ownsHandle: true);
-        var connections = new List<TcpCounters>();
-        var buffer = new byte[MaxDatagramLength];
-        foreach (var family in (byte[])[IPv4Family, IPv6Family])
-        {
-            SendRequest(socket, family);
-            var hasMore = true;
-            while (hasMore)
-            {
-                hasMore = ParseDatagram(Receive(socket, buffer), connections);
-            }
-        }
-
-        return connections;
+        return new SafeFileHandle(descriptor, ownsHandle: true);
     }
 
-    private static unsafe void SendRequest(SafeFileHandle socket, byte family)
+    private static byte[] CreateRequest(ushort flags, byte family)
     {
         var request = new byte[HeaderLength + RequestLength];
         MemoryMarshal.Write(request, request.Length);
         MemoryMarshal.Write(request.AsSpan(4), SocketMessage);
-        MemoryMarshal.Write(request.AsSpan(6), DumpRequestFlags);
+        MemoryMarshal.Write(request.AsSpan(6), flags);
         request[HeaderLength] = family;
         request[HeaderLength + 1] = TcpProtocol;
-        request[HeaderLength + 2] = 1 << (TcpInfoAttribute - 1);
-        MemoryMarshal.Write(request.AsSpan(HeaderLength + 4), ConnectedStates);
+        return request;
+    }
+
+    private static unsafe void Send(SafeFileHandle netlink, byte[] request)
+    {
         fixed (byte* bytes = request)
         {
-            if (LibC.Write((int)socket.DangerousGetHandle(), bytes, request.Length) < 0)
+            if (LibC.Write((int)netlink.DangerousGetHandle(), bytes, request.Length) < 0)
             {
                 throw CreateError("write");
             }
@@ -90,22 +125,22 @@ internal static partial class SocketDiagnostics
     }
 
     /// <summary>Reads one datagram. The call does not block: the kernel prepares each datagram during the previous call.</summary>
-    private static unsafe ReadOnlySpan<byte> Receive(SafeFileHandle socket, byte[] buffer)
+    private static unsafe ReadOnlySpan<byte> Receive(SafeFileHandle netlink, Span<byte> buffer)
     {
         fixed (byte* bytes = buffer)
         {
-            var length = (int)LibC.Read((int)socket.DangerousGetHandle(), bytes, buffer.Length);
+            var length = (int)LibC.Read((int)netlink.DangerousGetHandle(), bytes, buffer.Length);
             if (length <= 0)
             {
                 throw CreateError("read");
             }
 
-            return buffer.AsSpan(0, length);
+            return buffer[..length];
         }
     }
 
-    /// <summary>Adds the connections of a datagram, and returns whether another datagram follows.</summary>
-    private static bool ParseDatagram(ReadOnlySpan<byte> messages, List<TcpCounters> connections)
+    /// <summary>Adds the sockets of a datagram, and returns whether another datagram follows.</summary>
+    private static bool ParseDatagram(ReadOnlySpan<byte> messages, List<TcpSocket> sockets)
     {
         while (messages.Length >= HeaderLength)
         {
@@ -122,38 +157,30 @@ internal static partial class SocketDiagnostics
                 throw new IOException($"The kernel did not list its TCP sockets: errno {-MemoryMarshal.Read<int>(body)}.");
             }
 
-            // A connection that is not accepted yet, or closed already, has no inode.
-            if (MemoryMarshal.Read<uint>(body[InodeOffset..]) is > 0 and var inode)
-            {
-                connections.Add(ParseConnection(body, inode));
-            }
-
+            sockets.Add(ParseSocket(body));
             messages = Skip(messages, length);
         }
 
         return true;
     }
 
-    private static TcpCounters ParseConnection(ReadOnlySpan<byte> message, uint inode)
+    private static TcpSocket ParseSocket(ReadOnlySpan<byte> message)
     {
-        var info = FindTcpInfo(message[AttributesOffset..]);
-        if (info.Length < BytesRetransmittedOffset + sizeof(long))
+        var id = message[MessageIdOffset..];
+        var addressLength = message[0] == IPv4Family ? 4 : 16;
+        var local = ParseEndpoint(id.Slice(LocalAddressOffset, addressLength), id[LocalPortOffset..]);
+        var remote = ParseEndpoint(id.Slice(RemoteAddressOffset, addressLength), id[RemotePortOffset..]);
+        var inode = MemoryMarshal.Read<uint>(message[InodeOffset..]).ToString(CultureInfo.InvariantCulture);
+        return new TcpSocket(local, remote, (TcpSocketState)message[StateOffset], inode)
         {
-            throw new IOException("The kernel does not count the bytes of TCP connections.");
-        }
-
-        // bytes_acked would lag behind what the peer has read, because acknowledgements are delayed.
-        var sent = MemoryMarshal.Read<long>(info[BytesSentOffset..]) - MemoryMarshal.Read<long>(info[BytesRetransmittedOffset..]);
-        var received = MemoryMarshal.Read<long>(info[BytesReceivedOffset..]);
-        if ((StatesClosedByPeer & (1 << info[StateOffset])) != 0)
-        {
-            // The kernel counts the peer's FIN as one byte.
-            received--;
-        }
-
-        var cookie = MemoryMarshal.Read<ulong>(message[CookieOffset..]);
-        return new TcpCounters(cookie, inode.ToString(CultureInfo.InvariantCulture), new TransferredBytes(sent, received));
+            UnreadBytes = MemoryMarshal.Read<uint>(message[UnreadBytesOffset..]),
+            Cookie = MemoryMarshal.Read<ulong>(id[CookieOffset..]),
+            Info = FindTcpInfo(message[AttributesOffset..]).ToArray(),
+        };
     }
+
+    private static IPEndPoint ParseEndpoint(ReadOnlySpan<byte> address, ReadOnlySpan<byte> port) =>
+        new(new IPAddress(address), BinaryPrimitives.ReadUInt16BigEndian(port));
 
     private static ReadOnlySpan<byte> FindTcpInfo(ReadOnlySpan<byte> attributes)
     {
@@ -179,12 +206,3 @@ internal static partial class SocketDiagnostics
     [LibraryImport("libc", EntryPoint = "socket", SetLastError = true)]
     private static partial int CreateSocket(int family, int type, int protocol);
 }
-
-/// <summary>The payload that one end of a TCP connection has transferred.</summary>
-/// <param name="Cookie">The kernel's number of the socket. Unlike an inode, it is never reused.</param>
-/// <param name="Inode">The inode, as <see cref="OpenSockets"/> returns it.</param>
-/// <param name="Bytes">The bytes since the connection was opened.</param>
-internal sealed record TcpCounters(ulong Cookie, string Inode, TransferredBytes Bytes);
-
-/// <summary>The number of bytes in each direction.</summary>
-internal readonly record struct TransferredBytes(long Sent, long Received);

@@ -1,88 +1,96 @@
-using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Network;
 
-/// <summary>The kernel's table of TCP connections: /proc/net/tcp and tcp6 (proc(5)).</summary>
+/// <summary>
+/// The kernel's table of TCP sockets. It comes from <see cref="SocketDiagnostics"/> where the kernel offers that, because /proc/net/tcp
+/// and tcp6 (proc(5)) also print the thousands of closed connections that a test run leaves.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal static class TcpTable
 {
+    /// <summary>The table is not read atomically: an entry can be missed when others come and go.</summary>
     private const int Attempts = 3;
-    private const int Established = 1;
-    private const int Listening = 10;
-    private const string OwnNetwork = "/proc/net";
 
-    private static readonly string[] _tables = ["tcp", "tcp6"];
-    private static readonly string[] _states = ["", "ESTABLISHED", "SYN_SENT", "SYN_RECV", "FIN_WAIT1", "FIN_WAIT2", "TIME_WAIT", "CLOSE", "CLOSE_WAIT", "LAST_ACK", "LISTEN", "CLOSING"];
+    private static readonly string[] _files = ["tcp", "tcp6"];
+    private static readonly TcpSocketState[] _allStates = Enum.GetValues<TcpSocketState>();
 
-    /// <summary>The first 96 bits of an IPv4 address within IPv6, printed as the table does: four bytes at a time, in the machine's order.</summary>
-    private static readonly string _mappedPrefix = BitConverter.IsLittleEndian ? "0000000000000000FFFF0000" : "00000000000000000000FFFF";
+    private static readonly string[] _stateNames =
+    [
+        "", "ESTABLISHED", "SYN_SENT", "SYN_RECV", "FIN_WAIT1", "FIN_WAIT2", "TIME_WAIT", "CLOSE", "CLOSE_WAIT", "LAST_ACK", "LISTEN",
+        "CLOSING",
+    ];
 
-    /// <summary>
-    /// Returns the inode of the socket that opened an IPv4 connection; a dual-stack socket counts as well.
-    /// Null when that socket is closed.
-    /// </summary>
-    public static string? FindInode(IPEndPoint local, IPEndPoint remote)
+    /// <summary>Finds the sockets with these addresses, also dual-stack ones. Those that no longer exist are left out.</summary>
+    public static Dictionary<(IPEndPoint Local, IPEndPoint Remote), TcpSocket> Find(IEnumerable<(IPEndPoint Local, IPEndPoint Remote)> ends)
     {
-        var (localAddress, remoteAddress) = (FormatAddress(local), FormatAddress(remote));
-        var ipv4Addresses = $" {localAddress} {remoteAddress} ";
-        var ipv6Addresses = $" {_mappedPrefix}{localAddress} {_mappedPrefix}{remoteAddress} ";
-
-        // The table is not read atomically: an entry can be missed when others come and go.
-        for (var attempt = 0; attempt < Attempts; attempt++)
+        var missing = ends.ToHashSet();
+        var found = new Dictionary<(IPEndPoint, IPEndPoint), TcpSocket>();
+        Keep([.. missing.Select(end => LookUp(end.Local, end.Remote)).OfType<TcpSocket>()]);
+        for (var attempt = 0; attempt < Attempts && missing.Count > 0; attempt++)
         {
-            var entries = ReadLines().Where(line =>
-                line.Contains(ipv4Addresses, StringComparison.Ordinal) || line.Contains(ipv6Addresses, StringComparison.Ordinal));
-            if (Parse(entries).Select(socket => socket.Inode).FirstOrDefault() is { } inode)
-            {
-                return inode == "0" ? null : inode;
-            }
+            Keep(Read(_allStates));
         }
 
-        return null;
+        return found;
+
+        void Keep(List<TcpSocket> sockets)
+        {
+            foreach (var socket in sockets.Select(socket => socket.Unmap()).Where(socket => missing.Remove((socket.Local, socket.Remote))))
+            {
+                found[(socket.Local, socket.Remote)] = socket;
+            }
+        }
     }
 
     /// <summary>Counts the TCP sockets of a process by state.</summary>
-    internal static Dictionary<string, int> CountStates(int pid)
+    public static Dictionary<string, int> CountStates(int pid)
     {
         var inodes = OpenSockets.GetInodes(pid).ToHashSet(StringComparer.Ordinal);
-        return Parse(ReadLines()).Where(socket => inodes.Contains(socket.Inode))
-            .CountBy(socket => socket.State < _states.Length ? _states[socket.State] : "OTHER")
+        return Read([.. _allStates.Where(state => state != TcpSocketState.TimeWait)]).Where(socket => inodes.Contains(socket.Inode))
+            .CountBy(socket => _stateNames[(int)socket.State])
             .ToDictionary(StringComparer.Ordinal);
     }
 
-    /// <summary>Reads the sockets that do not listen. An IPv4 address of a dual-stack socket is returned as IPv4.</summary>
-    internal static IEnumerable<TcpSocket> ReadConnections() =>
-        from line in ReadLines()
-        let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-        where fields.Length > 9 && fields[0].EndsWith(':')
-        let state = Convert.ToInt32(fields[3], 16)
-        where state != Listening
-        select new TcpSocket(ParseMappedAddress(fields[1]), ParseMappedAddress(fields[2]), fields[9])
-        {
-            IsEstablished = state == Established,
-            UnreadBytes = Convert.ToInt64(fields[4].Split(':')[1], 16),
-        };
+    /// <summary>Reads the established connections. An IPv4 address of a dual-stack socket is returned as IPv4.</summary>
+    public static List<TcpSocket> ReadEstablished() => Read([TcpSocketState.Established]).ConvertAll(socket => socket.Unmap());
 
     /// <summary>Reads the listening sockets.</summary>
     /// <param name="pid">A process whose network is meant, for example that of a container. Default: this one.</param>
     /// <returns>None when the process has ended.</returns>
-    internal static List<(IPEndPoint Address, string Inode)> ReadListeners(int? pid = null) => FileErrors.ReadOr([], () =>
-        Parse(ReadLines(pid is null ? OwnNetwork : $"/proc/{pid}/net")).Where(socket => socket.State == Listening)
-            .Select(socket => (ParseAddress(socket.LocalAddress), socket.Inode)).ToList());
+    public static List<(IPEndPoint Address, string Inode)> ReadListeners(int? pid = null) => FileErrors.ReadOr([], () =>
+    {
+        var listeners = pid is null ? Read([TcpSocketState.Listen]) : ReadFiles($"/proc/{pid}/net", [TcpSocketState.Listen]);
+        return listeners.ConvertAll(socket => (socket.Local, socket.Inode));
+    });
 
-    private static IEnumerable<string> ReadLines(string network = OwnNetwork) =>
-        _tables.Select(table => $"{network}/{table}").Where(File.Exists).SelectMany(File.ReadLines);
-
-    private static IEnumerable<(string LocalAddress, int State, string Inode)> Parse(IEnumerable<string> lines) => lines
-        .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+    /// <summary>Reads the sockets in some states from the files in a directory such as <c>/proc/net</c>.</summary>
+    internal static List<TcpSocket> ReadFiles(string directory, TcpSocketState[] states) =>
+    [
+        .. from line in _files.Select(file => $"{directory}/{file}").Where(File.Exists).SelectMany(File.ReadLines)
+        let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
 
         // The first line has the names of the columns.
-        .Where(fields => fields.Length > 9 && fields[0].EndsWith(':'))
-        .Select(fields => (fields[1], int.Parse(fields[3], NumberStyles.HexNumber, CultureInfo.InvariantCulture), fields[9]));
+        where fields.Length > 9 && fields[0].EndsWith(':')
+        let state = (TcpSocketState)Convert.ToInt32(fields[3], 16)
+        where states.Contains(state)
+        select new TcpSocket(ParseAddress(fields[1]), ParseAddress(fields[2]), state, fields[9])
+        {
+            UnreadBytes = Convert.ToInt64(fields[4].Split(':')[1], 16),
+        },
+    ];
+
+    private static List<TcpSocket> Read(TcpSocketState[] states) =>
+        FileErrors.ReadOr(null, () => SocketDiagnostics.List(states)) ?? ReadFiles("/proc/net", states);
+
+    private static TcpSocket? LookUp(IPEndPoint local, IPEndPoint remote) =>
+        local.AddressFamily == AddressFamily.InterNetwork && remote.AddressFamily == AddressFamily.InterNetwork
+            ? FileErrors.ReadOr(null, () => SocketDiagnostics.Find(local, remote))
+            : null;
 
     /// <summary>The address is printed four bytes at a time, in the machine's order.</summary>
     private static IPEndPoint ParseAddress(string text)
@@ -91,37 +99,4 @@ internal static class TcpTable
         var words = fields[0].Chunk(8).Select(word => Convert.ToUInt32(new string(word), 16)).ToArray();
         return new IPEndPoint(new IPAddress(MemoryMarshal.AsBytes(words.AsSpan())), Convert.ToInt32(fields[1], 16));
     }
-
-    private static IPEndPoint ParseMappedAddress(string text) => ParseAddress(text) is var endpoint && endpoint.Address.IsIPv4MappedToIPv6
-        ? new IPEndPoint(endpoint.Address.MapToIPv4(), endpoint.Port)
-        : endpoint;
-
-    private static string FormatAddress(IPEndPoint address) =>
-        string.Create(CultureInfo.InvariantCulture, $"{BitConverter.ToUInt32(address.Address.MapToIPv4().GetAddressBytes()):X8}:{address.Port:X4}");
-}
-
-/// <summary>One end of a TCP connection.</summary>
-internal sealed record TcpSocket(IPEndPoint Local, IPEndPoint Remote, string Inode)
-{
-    public bool IsEstablished { get; init; }
-
-    /// <summary>What has arrived, and the process has not read.</summary>
-    public long UnreadBytes { get; init; }
-
-    /// <summary>Whether a process has it open.</summary>
-    public bool IsHeld => Inode != "0";
-}
-
-/// <summary>The sockets that a process holds: the links below /proc/&lt;pid&gt;/fd (proc(5)).</summary>
-[SupportedOSPlatform("linux")]
-internal static class OpenSockets
-{
-    /// <summary>Whether the process holds the socket. False when the process has exited or belongs to another user.</summary>
-    public static bool Holds(int pid, string inode) => FileErrors.ReadOr(false, () => GetInodes(pid).Contains(inode));
-
-    /// <summary>The inodes of all sockets of a process.</summary>
-    public static IEnumerable<string> GetInodes(int pid) =>
-        new DirectoryInfo(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/fd")).EnumerateFileSystemInfos()
-            .Select(entry => entry.LinkTarget).OfType<string>()
-            .Where(target => target.StartsWith("socket:[", StringComparison.Ordinal)).Select(target => target[8..^1]);
 }

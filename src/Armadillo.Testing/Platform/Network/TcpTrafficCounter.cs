@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Armadillo.Testing.Native;
 
@@ -10,6 +11,18 @@ namespace Armadillo.Testing.Network;
 [SupportedOSPlatform("linux")]
 internal sealed class TcpTrafficCounter(int pid, long startTicks)
 {
+    // struct tcp_info in linux/tcp.h. The last two fields exist since Linux 4.19.
+    private const int StateOffset = 0;
+    private const int BytesReceivedOffset = 128;
+    private const int BytesSentOffset = 200;
+    private const int BytesRetransmittedOffset = 208;
+
+    private static readonly TcpSocketState[] _closedByPeer = [TcpSocketState.CloseWait, TcpSocketState.LastAck, TcpSocketState.Closing];
+
+    /// <summary>Sockets in the other states have no counters to read.</summary>
+    private static readonly TcpSocketState[] _connected =
+        [TcpSocketState.Established, TcpSocketState.FinWait1, TcpSocketState.FinWait2, .. _closedByPeer];
+
     private readonly Lock _lock = new();
     private readonly Dictionary<ulong, TransferredBytes> _bytesByCookie = [];
 
@@ -21,6 +34,25 @@ internal sealed class TcpTrafficCounter(int pid, long startTicks)
         {
             return FileErrors.ReadOr(null, UpdateTotals);
         }
+    }
+
+    private static TransferredBytes ParseCounters(ReadOnlySpan<byte> info)
+    {
+        if (info.Length < BytesRetransmittedOffset + sizeof(long))
+        {
+            throw new IOException("The kernel does not count the bytes of TCP connections.");
+        }
+
+        // bytes_acked would lag behind what the peer has read, because acknowledgements are delayed.
+        var sent = MemoryMarshal.Read<long>(info[BytesSentOffset..]) - MemoryMarshal.Read<long>(info[BytesRetransmittedOffset..]);
+        var received = MemoryMarshal.Read<long>(info[BytesReceivedOffset..]);
+        if (_closedByPeer.Contains((TcpSocketState)info[StateOffset]))
+        {
+            // The kernel counts the peer's FIN as one byte.
+            received--;
+        }
+
+        return new TransferredBytes(sent, received);
     }
 
     private TransferredBytes? UpdateTotals()
@@ -43,11 +75,19 @@ internal sealed class TcpTrafficCounter(int pid, long startTicks)
             return null;
         }
 
-        foreach (var connection in SocketDiagnostics.ReadConnections().Where(connection => inodes.Contains(connection.Inode)))
+        foreach (var socket in SocketDiagnostics.List(_connected, withInfo: true).Where(socket => socket.IsHeld))
         {
-            _bytesByCookie[connection.Cookie] = connection.Bytes;
+            // Also those of other processes, so that a kernel without counters shows even when this process has no connection.
+            var bytes = ParseCounters(socket.Info.Span);
+            if (inodes.Contains(socket.Inode))
+            {
+                _bytesByCookie[socket.Cookie] = bytes;
+            }
         }
 
         return new TransferredBytes(_bytesByCookie.Values.Sum(bytes => bytes.Sent), _bytesByCookie.Values.Sum(bytes => bytes.Received));
     }
 }
+
+/// <summary>The number of bytes in each direction.</summary>
+internal readonly record struct TransferredBytes(long Sent, long Received);

@@ -40,7 +40,7 @@ internal sealed class ProcessFault(Instance instance, IReadOnlyList<Instance> in
     {
         var ports = instance.Plan.Allocation.Ports.Select(port => port.Value).ToHashSet();
         var sockets = FileErrors.ReadOr<List<TcpSocket>>([], () => HostPlatform.IsLinux && ports.Count > 0
-            ? [.. TcpTable.ReadConnections().Where(socket => socket.IsEstablished && ports.Contains(socket.Local.Port))]
+            ? [.. TcpTable.ReadEstablished().Where(socket => ports.Contains(socket.Local.Port))]
             : []);
         return (sockets.Count, sockets.Sum(socket => socket.UnreadBytes));
     }

@@ -42,7 +42,7 @@ internal static class Bypasses
             .Select(listener => listener.Address.Port).ToHashSet();
         var targets = links.Members.SelectMany(member => member.Callers.Endpoints).SelectMany(endpoint => endpoint.Targets).ToList();
         var bypasses = new List<string>();
-        foreach (var socket in TcpTable.ReadConnections().Where(socket => socket.IsEstablished && inodes.Contains(socket.Inode)))
+        foreach (var socket in TcpTable.ReadEstablished().Where(socket => inodes.Contains(socket.Inode)))
         {
             var port = socket.Remote.Port;
             if (ownPorts.Contains(socket.Local.Port) || ownPorts.Contains(port) || port == application.Parts.FailurePoints.ListenerPort

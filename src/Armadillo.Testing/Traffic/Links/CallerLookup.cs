@@ -10,9 +10,6 @@ namespace Armadillo.Testing.Links;
 /// <summary>Finds the instance that opened a connection: its process, or a descendant of it, holds the other end.</summary>
 internal sealed class CallerLookup(IReadOnlyList<LinkEndpoint> endpoints)
 {
-    /// <summary>The kernel's table is not read atomically: an entry can be missed when others come and go.</summary>
-    private const int Attempts = 3;
-
     private ImmutableList<LinkEndpoint> _endpoints = [.. endpoints];
 
     public IReadOnlyList<LinkEndpoint> Endpoints => _endpoints;
@@ -52,7 +49,7 @@ internal sealed class CallerLookup(IReadOnlyList<LinkEndpoint> endpoints)
         var targets = _endpoints.SelectMany(endpoint => endpoint.Targets).ToLookup(target => target.Address.Port);
         var holders = new SocketHolders(_endpoints);
         var listeners = TcpTable.ReadListeners().ToLookup(listener => listener.Address.Port, listener => listener.Inode);
-        var sockets = TcpTable.ReadConnections().Where(socket => socket.IsEstablished).ToList();
+        var sockets = TcpTable.ReadEstablished();
         var localAddresses = sockets.Select(socket => socket.Local.Address).ToHashSet();
         return
         [
@@ -72,22 +69,11 @@ internal sealed class CallerLookup(IReadOnlyList<LinkEndpoint> endpoints)
     [SupportedOSPlatform("linux")]
     private static Dictionary<LinkConnection, string> FindInodes(IEnumerable<LinkConnection> connections)
     {
-        var missing = connections
+        var byEnds = connections
             .ToLookup(connection => (connection.CallerAddress, new IPEndPoint(IPAddress.Loopback, connection.Target.Port)))
             .ToDictionary(group => group.Key, group => group.Last());
-        var inodes = new Dictionary<LinkConnection, string>();
-        for (var attempt = 0; attempt < Attempts && missing.Count > 0; attempt++)
-        {
-            foreach (var socket in TcpTable.ReadConnections())
-            {
-                if (missing.Remove((socket.Local, socket.Remote), out var connection) && socket.IsHeld)
-                {
-                    inodes[connection] = socket.Inode;
-                }
-            }
-        }
-
-        return inodes;
+        return TcpTable.Find(byEnds.Keys).Where(found => found.Value.IsHeld)
+            .ToDictionary(found => byEnds[found.Key], found => found.Value.Inode);
     }
 
     [SupportedOSPlatform("linux")]

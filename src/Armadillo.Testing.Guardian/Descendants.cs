@@ -12,7 +12,7 @@ internal static class Descendants
 
     /// <summary>Kills everything. Returns how many are still running after the timeout.</summary>
     internal static int KillAll(ServerTable servers, TimeSpan timeout) =>
-        KillUntilNone(servers, timeout, snapshot => snapshot.GetDescendants(Environment.ProcessId));
+        KillUntilNone(servers, timeout, () => ProcessSnapshot.Take().GetDescendants(Environment.ProcessId));
 
     /// <summary>Kills one server and all that belongs to it.</summary>
     internal static int KillTree(ServerTable servers, int serverId, int pid, byte[] environmentMarker, TimeSpan timeout)
@@ -27,7 +27,11 @@ internal static class Descendants
         }
 
         _ = servers.Signal(serverId, LibC.SigKill);
-        return KillUntilNone(servers, timeout, snapshot => FindTree(snapshot, pid, environmentMarker, buffer, known));
+        return KillUntilNone(servers, timeout, FindRest);
+
+        // Reading the table of all processes takes milliseconds, and most servers leave nothing.
+        List<ProcStat> FindRest() =>
+            servers.HasLeftNothing(serverId) ? [] : FindTree(ProcessSnapshot.Take(), pid, environmentMarker, buffer, known);
     }
 
     /// <summary>Finds what belongs to a server, and remembers it in <paramref name="known"/>.</summary>
@@ -64,7 +68,7 @@ internal static class Descendants
         return length > 0 && buffer.AsSpan(0, length).IndexOf(environmentMarker) >= 0;
     }
 
-    private static int KillUntilNone(ServerTable servers, TimeSpan timeout, Func<ProcessSnapshot, List<ProcStat>> select)
+    private static int KillUntilNone(ServerTable servers, TimeSpan timeout, Func<List<ProcStat>> find)
     {
         var deadline = Environment.TickCount64 + (long)timeout.TotalMilliseconds;
         var emptyReads = 0;
@@ -72,7 +76,7 @@ internal static class Descendants
         {
             // Again and again: what is killed may have started others since the table was read. Reading the table is not
             // atomic either (a child may start behind the reader, and its parent exit ahead of it), so one empty result proves nothing.
-            var running = select(ProcessSnapshot.Take()).FindAll(process => process.IsAlive);
+            var running = find().FindAll(process => process.IsAlive);
             foreach (var process in running)
             {
                 servers.Kill(process);

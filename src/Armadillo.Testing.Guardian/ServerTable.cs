@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Text;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes.Guarding;
 
@@ -69,6 +71,19 @@ internal sealed unsafe class ServerTable(HostChannel channel)
     }
 
     /// <summary>Kills a child of ours, server or adopted orphan, unless it has been reaped since it was seen.</summary>
+    /// <summary>
+    /// Proves that a server has exited and left nothing: the guardian would have adopted what it left, but has only the other servers as
+    /// children. False also where the kernel does not list the children.
+    /// </summary>
+    internal bool HasLeftNothing(int serverId)
+    {
+        // The kernel's list can miss a child only while another one is reaped (proc_tid_children(5)), which this lock prevents.
+        lock (_lock)
+        {
+            return !_pidByServer.ContainsKey(serverId) && ReadChildren() is { } children && children.SetEquals(_serverByPid.Keys);
+        }
+    }
+
     internal void Kill(ProcStat process)
     {
         lock (_lock)
@@ -100,5 +115,25 @@ internal sealed unsafe class ServerTable(HostChannel channel)
                     .Write(usage.PeakMemory).Write(usage.ProcessorMicroseconds));
             }
         }
+    }
+
+    /// <summary>Reads the children of the main thread, which launches the servers, and to which the kernel gives the orphans.</summary>
+    private static HashSet<int>? ReadChildren()
+    {
+        Span<byte> buffer = stackalloc byte[8192];
+        var pid = Environment.ProcessId;
+        var length = ProcFile.Read(pid, Encoding.ASCII.GetBytes($"task/{pid}/children"), buffer);
+        if (length < 0 || length == buffer.Length)
+        {
+            return null;
+        }
+
+        var children = new HashSet<int>();
+        foreach (var child in Encoding.ASCII.GetString(buffer[..length]).Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            _ = children.Add(int.Parse(child, CultureInfo.InvariantCulture));
+        }
+
+        return children;
     }
 }

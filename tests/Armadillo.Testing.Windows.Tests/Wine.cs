@@ -31,8 +31,13 @@ public sealed class Wine : IAsyncLifetime
         Directory.CreateDirectory(Prefix);
         await CheckAsync([Server, "-p60"]);
 
+        // For each list of TCP listeners, a service of Wine searches all file descriptors for the owner of each socket of the machine. That
+        // takes many seconds beside other tests, so the services get an empty network where possible. Sockets come from the server.
+        string[] ownNetwork = ["unshare", "--net"];
+        var prefix = (await RunAsync([.. ownNetwork, "true"])).ExitCode == 0 ? ownNetwork : [];
+
         // Keeps Wine from asking for Mono and Gecko. Later on, .NET needs mscoree.
-        await CheckAsync([Loader, "wineboot", "--init"], ("WINEDLLOVERRIDES", "mscoree,mshtml,winemenubuilder.exe="));
+        await CheckAsync([.. prefix, Loader, "wineboot", "--init"], ("WINEDLLOVERRIDES", "mscoree,mshtml,winemenubuilder.exe="));
         await CheckAsync([Loader, "winecfg", "-v", "win10"]);
     }
 

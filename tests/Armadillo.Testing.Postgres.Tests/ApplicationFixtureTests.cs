@@ -33,7 +33,7 @@ public sealed class ApplicationFixtureTests
         program.Topology.CrashReports.Accept();
     }
 
-    private sealed class TestingTill() : ApplicationFixture<Settings>(Migration.FromSql("CREATE TABLE sales (id integer)"))
+    private sealed class TestingTill() : ApplicationFixture<Settings>(Migration.FromFile("schema.sql"))
     {
         protected override DotnetApplicationSpec Configure(DotnetApplicationSpec spec) =>
             spec with { Environment = new Dictionary<string, string> { ["DOTNET_ENVIRONMENT"] = "Testing" } };

@@ -91,7 +91,9 @@ public sealed class ChosenNamesTests : ServerTestBase
 
     internal static async Task<object?> QueryAsync(string connectionString, string sql)
     {
-        await using var dataSource = NpgsqlDataSource.Create(connectionString);
+        // Loading the types of the database would cost more than most queries.
+        await using var dataSource = new NpgsqlDataSourceBuilder(connectionString)
+            .ConfigureTypeLoading(static types => types.EnableTypeLoading(false)).Build();
         await using var command = dataSource.CreateCommand(sql);
         return await command.ExecuteScalarAsync();
     }

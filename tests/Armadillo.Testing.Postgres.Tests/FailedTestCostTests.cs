@@ -77,16 +77,14 @@ public sealed class FailedTestCostTests : IClassFixture<SharedSeries<FailedTestC
         Assert.Fail("on purpose");
     });
 
-    public sealed class Shop() : PostgresFixture(SqlMigration.FromSql("""
+    public sealed class Shop() : UncachedFixture("""
         CREATE TYPE size AS ENUM ('small');
         CREATE TABLE products (id int PRIMARY KEY, stock int, size size);
         INSERT INTO products SELECT n, 10, 'small' FROM generate_series(1, 3000) n;
         CREATE TABLE towns (id int UNIQUE NOT NULL, size int); INSERT INTO towns VALUES (1, 10), (2, 20);
         CREATE UNLOGGED TABLE cache (n int)
-        """))
+        """)
     {
-        protected override PostgresSpec Configure(PostgresSpec spec) => spec with { CacheMigrations = false };
-
         protected override void ConfigureServices(IServiceCollection services) =>
             services.Configure<TestOptions>(options => options.FailureBundles = false);
     }

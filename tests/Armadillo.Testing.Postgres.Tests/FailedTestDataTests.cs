@@ -60,11 +60,11 @@ public sealed class FailedTestDataTests : IAsyncLifetime
         await command.ExecuteNonQueryAsync();
     }
 
-    private sealed class Shop() : PostgresFixture(SqlMigration.FromSql("""
+    private sealed class Shop() : UncachedFixture("""
         CREATE TABLE orders (product text);
         CREATE TABLE products (id int PRIMARY KEY, stock int);
         INSERT INTO products SELECT n, 10 FROM generate_series(1, 3) n
-        """))
+        """)
     {
         public string Bundles { get; } = Directory.CreateTempSubdirectory("armadillo-bundles-").FullName;
 

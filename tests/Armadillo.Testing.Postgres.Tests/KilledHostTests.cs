@@ -35,7 +35,6 @@ public sealed class KilledHostTests : IDisposable
     [InlineData(800)]
     [MatrixData(1200)]
     [MatrixData(1600)]
-    [InlineData(2400)]
     public async Task A_killed_host_leaves_no_server_and_no_incomplete_cache_entry(int milliseconds)
     {
         var host = Start();

@@ -62,5 +62,5 @@ public sealed class LinkPortTests
     }
 
     [AllowLinkFaults]
-    private sealed class LinkedTill() : ApplicationFixture<Settings>(Migration.FromSql("CREATE TABLE sales (id integer)"));
+    private sealed class LinkedTill() : ApplicationFixture<Settings>(Migration.FromFile("schema.sql"));
 }

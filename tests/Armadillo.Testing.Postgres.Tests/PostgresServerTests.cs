@@ -1,35 +1,10 @@
 using Npgsql;
-using Npgsql.Replication;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
 /// <summary>Servers without a fixture.</summary>
 public sealed class PostgresServerTests : ServerTestBase
 {
-    [Fact]
-    public async Task Migrations_run_again_only_after_they_change()
-    {
-        var runs = 0;
-        var migration = Migration.FromCode("count", (database, token) =>
-        {
-            runs++;
-            return database.ExecuteAsync("CREATE TABLE t (id integer)", cancellationToken: token);
-        });
-
-        for (var start = 0; start < 2; start++)
-        {
-            await using var server = await StartAsync(await CreateCachedSpecAsync(migration));
-            await using var database = await server.CreateDatabaseAsync();
-            Assert.Equal(0, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM t"));
-        }
-
-        Assert.Equal(1, runs);
-        await using (await StartAsync(await CreateCachedSpecAsync(migration, Migration.FromSql("INSERT INTO t VALUES (1)"))))
-        {
-            Assert.Equal(2, runs);
-        }
-    }
-
     [Fact]
     public async Task A_migration_that_does_not_commit_is_an_error()
     {
@@ -131,21 +106,5 @@ public sealed class PostgresServerTests : ServerTestBase
         var failure = await Assert.ThrowsAsync<SpecException>(() => StartAsync(new PostgresSpec { Version = 99 }));
 
         Assert.Contains("PostgreSQL 99 is not installed. There is: ", failure.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_test_can_follow_changes_by_logical_replication_with_new_and_with_cached_data()
-    {
-        var spec = await CreateCachedSpecAsync() with { Settings = new Dictionary<string, string> { ["wal_level"] = "logical" } };
-        for (var start = 0; start < 2; start++)
-        {
-            await using var server = await StartAsync(spec);
-            await using var database = await server.CreateDatabaseAsync();
-            await using var connection = new LogicalReplicationConnection(database.ConnectionString);
-
-            await connection.Open();
-
-            Assert.Equal("changes", (await connection.CreatePgOutputReplicationSlot("changes", temporarySlot: true)).Name);
-        }
     }
 }

@@ -52,10 +52,10 @@ public abstract class ServerTestBase : IAsyncLifetime
 
     protected Task<PostgresServer> StartAsync(params Migration[] migrations) => StartAsync(new PostgresSpec { Migrations = migrations });
 
-    /// <summary>Starts a server with the defaults that a fixture has. It caches its migrations only if the spec names a cache.</summary>
+    /// <summary>Starts a server with the defaults that a fixture has. It caches migrations only if the spec names a cache.</summary>
     protected Task<PostgresServer> StartAsync(PostgresSpec spec)
     {
-        var wanted = spec.CacheDirectory is null ? spec with { CacheMigrations = false } : spec;
+        var wanted = spec is { CacheDirectory: null, Migrations.Count: > 0 } ? spec with { CacheMigrations = false } : spec;
         return _services.GetRequiredService<IPostgresStarter>().StartAsync((PostgresSpec)SystemSettings.ApplyToServer(_services, wanted));
     }
 

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.Postgres.Tests;
 
 [AllowLinkFaults]
 [ObserveConnections]
-public sealed class SilentShop() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE orders (id int)"));
+public sealed class SilentShop() : UncachedFixture("CREATE TABLE orders (id int)");
 
 [Slow]
 public sealed class SilentConnectionTests(PostgresServer postgres, TestDatabase database, IFaults faults) : IClassFixture<SilentShop>

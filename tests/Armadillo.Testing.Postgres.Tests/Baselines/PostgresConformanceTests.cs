@@ -27,17 +27,11 @@ public sealed class PostgresConformanceTests(ITestOutputHelper output)
 
     [Fact]
     [Needs("newest-postgres")]
+    [MatrixOnly(nameof(Every_kind_of_change_is_undone))]
     [Slow]
     public async Task The_newest_server_version_is_reset()
     {
-        var all = Catalogue.Changes;
-        IReadOnlyList<StateChange<PostgresServer>> few = [all[0], all.Single(change => change.Name == "a test database"), all[^1]];
-        var suite = new ResetConformance<PostgresServer>
-        {
-            Changes = Matrix.Choose(usual: few, inMatrix: all),
-            Rounds = 0,
-            Log = output.WriteLine,
-        };
+        var suite = new ResetConformance<PostgresServer> { Changes = Catalogue.Changes, Rounds = 0, Log = output.WriteLine };
 
         Assert.Equal(0, (await suite.RunAsync<NewestCatalogue>()).FreshTopologies);
     }

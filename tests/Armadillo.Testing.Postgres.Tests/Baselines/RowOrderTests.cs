@@ -118,6 +118,7 @@ public sealed class RowOrderTests : IClassFixture<ForeignServer>
         {
             options.VerifyReset = VerifiesReset;
             options.RestoreRowOrder = restoresRowOrder;
+            options.FailureBundles = false;
         });
     }
 }

@@ -122,8 +122,8 @@ public sealed class ShortResetTests : IClassFixture<SharedSeries<ShortResetTests
         Assert.DoesNotContain("slow reset", await _tests.RunAsync(bodyAsync), StringComparison.Ordinal);
 
     /// <summary>Its sequences advance, like those of a <c>WebFixture</c>.</summary>
-    public class Notes() : PostgresFixture(
-        Migration.FromSql("CREATE TABLE notes (id int GENERATED ALWAYS AS IDENTITY); CREATE SEQUENCE tickets CACHE 20"))
+    public class Notes() : UncachedFixture(
+        "CREATE TABLE notes (id int GENERATED ALWAYS AS IDENTITY); CREATE SEQUENCE tickets CACHE 20")
     {
         private NpgsqlConnection? _held;
 

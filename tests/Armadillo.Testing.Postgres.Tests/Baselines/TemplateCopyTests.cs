@@ -47,14 +47,14 @@ public sealed class TemplateCopyTests : ServerTestBase
     [Fact]
     public async Task A_new_database_gets_other_advice_than_a_new_table()
     {
-        await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(new PostgresSpec(), "SELECT"));
+        await using var tests = new TestSeries<PostgresFixture>(() => new());
         foreach (var (sql, advice) in new[] { ("CREATE DATABASE tenant", "databases or roles"), ("CREATE TABLE t ()", "KeepNewObjects") })
         {
             ServerBaseline? baseline = null;
             await tests.RunAsync(() =>
             {
                 baseline = tests.Fixture.Server.FirstBaseline;
-                return tests.Fixture.QueryAsync(sql);
+                return tests.Fixture.Server.Queue.MainDatabase.ExecuteAsync(sql);
             });
 
             Assert.Contains(advice, baseline!.AdviceOnLostObjects, StringComparison.Ordinal);

@@ -192,7 +192,7 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
     [InlineData("CREATE TABLE albums (); CREATE DATABASE store", false)]
     public async Task A_migration_that_names_its_database_fails_with_the_remedy(string script, bool isExisting)
     {
-        var spec = new PostgresSpec { Database = "store", Migrations = [Migration.FromSql(script)] };
+        var spec = new PostgresSpec { Database = "store", Migrations = [Migration.FromSql(script)], CacheMigrations = false };
         await using var fixture = new PostgresFixture
         {
             InitialSpec = isExisting ? spec with { ExistingServer = foreign.ConnectionString } : spec,

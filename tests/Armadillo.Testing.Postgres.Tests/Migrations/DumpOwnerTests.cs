@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Tests.Baselines;
@@ -35,6 +36,9 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
         ALTER ROUTINE twice RENAME TO a; ALTER ROUTINE brew RENAME TO b; ALTER ROUTINE tally RENAME TO c;
         ALTER TYPE pair RENAME TO d; ALTER TYPE grams RENAME TO e; ALTER TYPE span RENAME TO f; TABLE menu
         """;
+
+    /// <summary>Several tests load the same dump.</summary>
+    private static readonly ConcurrentDictionary<string, Task<string>> _dumps = [];
 
     private readonly ForeignServer _foreign;
 
@@ -184,7 +188,10 @@ public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer
 
     private async Task<Migration> SaveAsync(string dump) => Migration.FromFile(await WriteFileAsync("dump.sql", dump));
 
-    private async Task<string> DumpAsync(string sql, params string[] options)
+    private Task<string> DumpAsync(string sql, params string[] options) =>
+        _dumps.GetOrAdd(string.Join(' ', [sql, .. options]), _ => CreateDumpAsync(sql, options));
+
+    private async Task<string> CreateDumpAsync(string sql, string[] options)
     {
         var name = $"source_{Guid.NewGuid():N}";
         await _foreign.RunAsync($"CREATE DATABASE {name}");

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Tests.Time;
+using Npgsql.Replication;
 
 namespace Armadillo.Testing.Postgres.Tests.Migrations;
 
@@ -113,29 +114,38 @@ public sealed class MigrationCacheTests : ServerTestBase
     }
 
     [Fact]
-    public async Task A_damaged_cache_is_replaced()
+    public async Task Migrations_run_again_only_after_a_change_or_damage_and_logical_replication_works_with_new_and_cached_data()
     {
         var runs = 0;
-        var migration = Migration.FromCode("count", (_, _) => Task.FromResult(runs++));
-        for (var start = 0; start < 3; start++)
+        var migration = Migration.FromCode("count", (database, token) =>
         {
-            await using (var server = await StartAsync(await CreateCachedSpecAsync(migration)))
-            {
-                await using var database = await server.CreateDatabaseAsync();
-                Assert.Equal(1, await database.ExecuteScalarAsync<int>("SELECT 1"));
-            }
+            runs++;
+            return database.ExecuteAsync("CREATE TABLE t (id integer)", cancellationToken: token);
+        });
+        var spec = await CreateCachedSpecAsync(migration) with { Settings = new Dictionary<string, string> { ["wal_level"] = "logical" } };
+        var unmigrated = Directory.GetDirectories(Cache);
 
-            if (start == 0)
-            {
-                // Git and some caches of build servers do not keep empty directories.
-                foreach (var directory in Directory.GetDirectories(Cache, "pg_notify", SearchOption.AllDirectories))
-                {
-                    Directory.Delete(directory, recursive: true);
-                }
-            }
-        }
+        await AssertWorksAsync(spec);
 
+        // Git and some caches of build servers do not keep empty directories.
+        Directory.Delete(Path.Combine(Assert.Single(Directory.GetDirectories(Cache).Except(unmigrated)), "data", "pg_notify"));
+        await AssertWorksAsync(spec);
+        await AssertWorksAsync(spec);
         Assert.Equal(2, runs);
+
+        await using var changed = await StartAsync(spec with { Migrations = [migration, Migration.FromSql("INSERT INTO t VALUES (1)")] });
+        Assert.Equal(3, runs);
+
+        async Task AssertWorksAsync(PostgresSpec wanted)
+        {
+            await using var server = await StartAsync(wanted);
+            await using var database = await server.CreateDatabaseAsync();
+            await using var connection = new LogicalReplicationConnection(database.ConnectionString);
+            await connection.Open();
+
+            Assert.Equal(0, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM t"));
+            Assert.Equal("changes", (await connection.CreatePgOutputReplicationSlot("changes", temporarySlot: true)).Name);
+        }
     }
 
     [Fact]

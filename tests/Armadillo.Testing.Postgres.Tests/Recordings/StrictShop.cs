@@ -1,7 +1,7 @@
 namespace Armadillo.Testing.Postgres.Tests.Recordings;
 
 [ObserveConnections]
-public sealed class StrictShop() : PostgresFixture(SqlMigration.FromSql(Schema))
+public sealed class StrictShop() : UncachedFixture(Schema)
 {
     private const string Schema = """
         CREATE TABLE orders (id int, note text);

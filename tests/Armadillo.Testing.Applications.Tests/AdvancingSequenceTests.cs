@@ -176,7 +176,7 @@ public sealed class AdvancingSequenceTests
 
     /// <summary>The application accepts a second server only under the name "bus".</summary>
     private class MariaDbGarden() : Garden(
-        [new MariaDbSpec { Name = "bus", Migrations = [SqlMigration.FromSql($"{MariaDbSchema} CREATE SEQUENCE numbers;")] }]);
+        [ShopDatabase.CreateMariaDb($"{MariaDbSchema} CREATE SEQUENCE numbers;") with { Name = "bus" }]);
 
     private sealed class VerifiedGarden : MariaDbGarden
     {
@@ -185,5 +185,5 @@ public sealed class AdvancingSequenceTests
     }
 
     private sealed class MySqlGarden() : Garden(
-        [new MariaDbSpec { Name = "bus", Executable = Prerequisites.MySqlServer, Migrations = [SqlMigration.FromSql(MariaDbSchema)] }]);
+        [ShopDatabase.CreateMariaDb(MariaDbSchema) with { Name = "bus", Executable = Prerequisites.MySqlServer }]);
 }

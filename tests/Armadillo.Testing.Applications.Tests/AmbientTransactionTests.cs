@@ -14,9 +14,8 @@ public sealed class AmbientTransactionTests
     [InlineData(true)]
     public async Task A_test_commits_after_a_wait_and_a_reset(bool isMariaDb)
     {
-        var schema = SqlMigration.FromSql(Orders);
         await using var tests = new TestSeries<ShopDatabase>(
-            () => new(isMariaDb ? new MariaDbSpec { Migrations = [schema] } : new PostgresSpec { Migrations = [schema] }));
+            () => new(isMariaDb ? CreateMariaDb(Orders) : new PostgresSpec { Migrations = [SqlMigration.FromSql(Orders)] }));
 
         await tests.RunAsync(async () =>
         {

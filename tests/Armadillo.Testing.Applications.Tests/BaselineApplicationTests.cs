@@ -292,7 +292,7 @@ public sealed class BaselineApplicationTests
         application?.Dispose();
 
         IAsyncDisposable CreateFixture() => isMariaDb
-            ? new MariaDbFixture { BaselineApplication = PrepareAsync }
+            ? new MariaDbFixture { InitialSpec = CreateMariaDb(), BaselineApplication = PrepareAsync }
             : new PostgresFixture { BaselineApplication = PrepareAsync };
 
         async Task UseAsync()

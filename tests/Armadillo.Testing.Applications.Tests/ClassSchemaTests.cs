@@ -137,9 +137,6 @@ public sealed class ClassSchemaTests
         Assert.Contains("has room for only one baseline", refusal, StringComparison.Ordinal);
     }
 
-    private static ITopologySpec CreateSpec(bool isMariaDb)
-    {
-        var seed = SqlMigration.FromSql(Seed("tea"));
-        return isMariaDb ? new MariaDbSpec { Migrations = [seed] } : new PostgresSpec { Migrations = [seed], Superuser = true };
-    }
+    private static ITopologySpec CreateSpec(bool isMariaDb) =>
+        isMariaDb ? CreateMariaDb(Seed("tea")) : new PostgresSpec { Migrations = [SqlMigration.FromSql(Seed("tea"))], Superuser = true };
 }

@@ -160,14 +160,11 @@ public sealed class ClassSetUpTests
 
     internal static ShopCache CreateCache() => new() { FirstProduct = "tea" };
 
-    private static ShopDatabase CreateShop(bool isMariaDb = false, bool verifyReset = false)
-    {
-        var seed = SqlMigration.FromSql(Seed("tea"));
-        return new(isMariaDb ? new MariaDbSpec { Migrations = [seed] } : new PostgresSpec { Migrations = [seed] })
+    private static ShopDatabase CreateShop(bool isMariaDb = false, bool verifyReset = false) =>
+        new(isMariaDb ? CreateMariaDb(Seed("tea")) : new PostgresSpec { Migrations = [SqlMigration.FromSql(Seed("tea"))] })
         {
             VerifyReset = verifyReset,
         };
-    }
 
     private static Task<string> Insert(TestSeries<ShopDatabase> tests, string product) =>
         tests.Fixture.RunAsync($"INSERT INTO orders VALUES ('{product}')");

@@ -62,7 +62,7 @@ public sealed class ExistingServerFaultTests
     private static ITopologySpec CreateSpec(string kit, string? existingServer) => kit switch
     {
         "postgres" => new PostgresSpec { ExistingServer = existingServer, Superuser = existingServer is null },
-        "mariadb" => new MariaDbSpec { ExistingServer = existingServer },
+        "mariadb" => ShopDatabase.CreateMariaDb() with { ExistingServer = existingServer },
         "redis" => new RedisSpec { ExistingServer = existingServer },
         _ => new RabbitMqSpec { ExistingServer = existingServer },
     };

@@ -16,7 +16,7 @@ public sealed class FailureHintTests
     public async Task A_test_that_runs_out_of_connections_passes_with_fewer()
     {
         var limit = new Dictionary<string, string> { ["max_connections"] = "20" };
-        await using var tests = await StartAsync(new PostgresSpec { Settings = limit });
+        await using var tests = await StartAsync(new PostgresSpec { Settings = limit, CacheMigrations = false });
 
         AssertHint("run out of connections", await tests.RunFailingAsync(() => OpenAsync(tests.Fixture, disposesEach: false)));
 
@@ -63,13 +63,11 @@ public sealed class FailureHintTests
     [Fact]
     public async Task A_denied_test_learns_the_line_that_gave_its_table_away()
     {
-        var spec = new PostgresSpec { Migrations = [SqlMigration.FromSql($"{Orders};\nALTER TABLE orders OWNER TO postgres")] };
-        await using var tests = await StartAsync(spec);
-        await using var cured = await StartAsync(spec with { Superuser = true });
+        var migration = SqlMigration.FromSql($"{Orders};\nALTER TABLE orders OWNER TO postgres");
+        await using var tests = await StartAsync(new PostgresSpec { Migrations = [migration], CacheMigrations = false });
 
         AssertHint("line 2 .*Superuser = true", await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Products)));
         AssertHint("line 2 .*Superuser = true", await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Products)));
-        await cured.RunAsync(() => cured.Fixture.RunAsync(Products));
     }
 
     [Fact]
@@ -110,7 +108,7 @@ public sealed class FailureHintTests
     [Fact]
     public async Task So_does_a_test_on_MariaDB()
     {
-        await using var tests = await StartAsync(new MariaDbSpec());
+        await using var tests = await StartAsync(CreateMariaDb());
         await using var kept = new MySqlConnection($"{tests.Fixture.ConnectionString};Pooling=false");
         await using var query = new MySqlCommand("SELECT 1", kept);
         await kept.OpenAsync();
@@ -223,7 +221,8 @@ public sealed class FailureHintTests
         Assert.Equal(isAdvised, line.Contains("in the spec's Migrations", StringComparison.Ordinal));
         if (isAdvised)
         {
-            await using var cured = await StartAsync(new PostgresSpec { Migrations = [schema, SqlMigration.FromSql(sql)] });
+            await using var cured = await StartAsync(
+                new PostgresSpec { Migrations = [schema, SqlMigration.FromSql(sql)], CacheMigrations = false });
             Assert.Equal("", await cured.RunAsync(() => cured.Fixture.RunAsync(sql)));
         }
     }

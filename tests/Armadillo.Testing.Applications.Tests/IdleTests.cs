@@ -2,21 +2,21 @@ using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Redis;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
+using static Armadillo.Testing.Applications.Tests.BackgroundLoop;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-/// <summary>The quiet period is long, so that a stalled test machine does not look like a finished worker.</summary>
 public sealed class IdleSystem() : SystemFixture(
     new PostgresSpec { Name = "db", ExcludeFromReset = ["leases"] }, new RedisSpec { Name = "cache", ExcludeFromReset = ["lease"] })
 {
     protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromSeconds(1));
+        services.Configure<TestOptions>(options => options.QuietPeriod = BackgroundLoop.QuietPeriod);
 
     protected override async Task OnStartedAsync(CancellationToken cancellationToken)
     {
         await using var database = NpgsqlDataSource.Create(this["db"].Access["connectionString"]);
-        await database.CreateCommand("""
-            CREATE TABLE jobs AS SELECT generate_series(0, 149) AS id, false AS done;
+        await database.CreateCommand($"""
+            CREATE TABLE jobs AS SELECT generate_series(0, {JobSteps - 1}) AS id, false AS done;
             CREATE TABLE states (id int PRIMARY KEY, step int); INSERT INTO states VALUES (1, 0), (2, 0);
             CREATE TABLE leases AS SELECT now() AS renewed; CREATE TABLE log (id int)
             """).ExecuteNonQueryAsync(cancellationToken);
@@ -36,7 +36,7 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
     public async Task A_wait_outlasts_a_backlog_of_updates_but_not_an_excluded_table_or_an_empty_poll()
     {
         await using var heartbeat = new BackgroundLoop(_ => RunAsync("UPDATE leases SET renewed = now(); DELETE FROM log"));
-        await using var worker = new BackgroundLoop(id => RunAsync($"UPDATE jobs SET done = true WHERE id = {id}"), count: 150);
+        await using var worker = new BackgroundLoop(id => RunAsync($"UPDATE jobs SET done = true WHERE id = {id}"), JobSteps);
 
         await shop.WaitUntilIdleAsync(_patience);
 
@@ -46,7 +46,7 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
     [Fact]
     public async Task A_wait_outlasts_a_list_that_is_drained_but_not_an_excluded_key()
     {
-        await _cache.ExecuteAsync(["RPUSH", "jobs", .. Enumerable.Repeat("job", 150)]);
+        await _cache.ExecuteAsync(["RPUSH", "jobs", .. Enumerable.Repeat("job", JobSteps)]);
         await using var heartbeat = new BackgroundLoop(beat => _cache.ExecuteAsync("SET", "lease", $"{beat}"));
         await using var worker = new BackgroundLoop(_ => _cache.ExecuteAsync("LPOP", "jobs"));
 
@@ -67,13 +67,13 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
         await using var keyHeartbeat = new BackgroundLoop(beat => cache.ExecuteAsync("SET", "alive", $"{beat}"));
         await system.CaptureBaselineAsync();
 
-        await using var rowJob = new BackgroundLoop(step => SetStepAsync(id: 2, step), count: 150);
+        await using var rowJob = new BackgroundLoop(step => SetStepAsync(id: 2, step), JobSteps);
         await system.WaitUntilIdleAsync(_patience);
-        Assert.Equal(149, await database.CreateCommand("SELECT step FROM states WHERE id = 2").ExecuteScalarAsync());
+        Assert.Equal(JobSteps - 1, await database.CreateCommand("SELECT step FROM states WHERE id = 2").ExecuteScalarAsync());
 
-        await using var keyJob = new BackgroundLoop(step => cache.ExecuteAsync("SET", "job", $"{step}"), count: 150);
+        await using var keyJob = new BackgroundLoop(step => cache.ExecuteAsync("SET", "job", $"{step}"), JobSteps);
         await system.WaitUntilIdleAsync(_patience);
-        Assert.Equal("149", await cache.ExecuteAsync("GET", "job"));
+        Assert.Equal($"{JobSteps - 1}", await cache.ExecuteAsync("GET", "job"));
 
         Task SetStepAsync(int id, int step) =>
             database.CreateCommand($"UPDATE states SET step = {step} WHERE id = {id}").ExecuteNonQueryAsync();

@@ -2,6 +2,7 @@ using System.Globalization;
 using Armadillo.Testing.MariaDb;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
+using static Armadillo.Testing.Applications.Tests.BackgroundLoop;
 
 namespace Armadillo.Testing.Applications.Tests;
 
@@ -19,8 +20,7 @@ public sealed class MariaDbApplicationTests
     {
         const string Create = "CREATE TABLE late (id int PRIMARY KEY AUTO_INCREMENT); INSERT INTO late VALUES (), ()";
         await using var system = await TestSystem.CreateAsync(
-            new MariaDbSpec { Migrations = [SqlMigration.FromSql(Schema)], ExcludeFromReset = ["QRTZ_*"], KeepNewObjects = true },
-            verifyReset: true);
+            ShopDatabase.CreateMariaDb(Schema) with { ExcludeFromReset = ["QRTZ_*"], KeepNewObjects = true }, verifyReset: true);
         await system.CaptureBaselineAsync();
 
         await RunAsync(system, $"INSERT INTO qrtz_triggers VALUES (); DELETE FROM jobs; {Create}");
@@ -46,11 +46,11 @@ public sealed class MariaDbApplicationTests
         await using var connection = await OpenAsync(system);
         await using var heartbeat = new BackgroundLoop(_ => RunAsync(system, "UPDATE leases SET renewed = now(6); DELETE FROM log"));
         await system.CaptureBaselineAsync();
-        await using var worker = new BackgroundLoop(id => RunAsync(system, $"UPDATE jobs SET done = true WHERE id = {id}"), count: 150);
+        await using var worker = new BackgroundLoop(id => RunAsync(system, $"UPDATE jobs SET done = true WHERE id = {id}"), JobSteps);
 
         await system.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
 
-        Assert.Equal("0", await RunAsync(system, "SELECT count(*) FROM jobs WHERE NOT done"));
+        Assert.Equal("0", await RunAsync(system, $"SELECT count(*) FROM jobs WHERE id < {JobSteps} AND NOT done"));
 
         await using var update = new MySqlCommand("BEGIN; UPDATE jobs SET done = false", connection);
         await update.ExecuteNonQueryAsync();
@@ -63,8 +63,7 @@ public sealed class MariaDbApplicationTests
     [Fact]
     public async Task A_leader_election_on_an_excluded_table_does_not_block_the_wait()
     {
-        await using var system = await TestSystem.CreateAsync(
-            new MariaDbSpec { Migrations = [SqlMigration.FromSql(Schema)], ExcludeFromReset = ["leases"] });
+        await using var system = await TestSystem.CreateAsync(ShopDatabase.CreateMariaDb(Schema) with { ExcludeFromReset = ["leases"] });
         await using var leader = await OpenAsync(system);
         await using var election = new MySqlCommand("BEGIN; SELECT * FROM leases FOR UPDATE", leader);
         await election.ExecuteNonQueryAsync();
@@ -91,10 +90,9 @@ public sealed class MariaDbApplicationTests
         return Convert.ToString(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture);
     }
 
-    /// <summary>The quiet period is long, so that a stalled test machine does not look like a finished worker.</summary>
-    private sealed class PatientMariaDb() : SystemFixture(new MariaDbSpec { Migrations = [SqlMigration.FromSql(Schema)] })
+    private sealed class PatientMariaDb() : SystemFixture(ShopDatabase.CreateMariaDb(Schema))
     {
         protected override void ConfigureServices(IServiceCollection services) =>
-            services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromSeconds(1));
+            services.Configure<TestOptions>(options => options.QuietPeriod = BackgroundLoop.QuietPeriod);
     }
 }

@@ -6,8 +6,8 @@ using RabbitMQ.Client;
 namespace Armadillo.Testing.Applications.Tests;
 
 /// <summary>
-/// One series for the tests of a class, because a broker takes seconds to start. Classes do not share it: a host that has the broker's
-/// address counts as its application, for which the reset keeps new queues.
+/// One series for several classes, because a broker takes seconds to start. A test must stop its hosts: one that has the broker's address
+/// counts as its application, for which the reset keeps new queues.
 /// </summary>
 public sealed class SharedBroker : IAsyncLifetime
 {
@@ -32,7 +32,11 @@ public sealed class SharedBroker : IAsyncLifetime
     public async Task DisposeAsync() => await Tests.DisposeAsync();
 }
 
-public sealed class RabbitMqApplicationTests(SharedBroker shared) : IClassFixture<SharedBroker>
+[CollectionDefinition(nameof(SharedBroker))]
+public sealed class BrokerUsers : ICollectionFixture<SharedBroker>;
+
+[Collection(nameof(SharedBroker))]
+public sealed class RabbitMqApplicationTests(SharedBroker shared)
 {
     private readonly TestSeries<TestSystem> _tests = shared.Tests;
 

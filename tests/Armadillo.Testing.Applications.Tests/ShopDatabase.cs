@@ -24,6 +24,10 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
     /// <summary>An application that the tests share.</summary>
     public IHost? Shared { get; set; }
 
+    /// <summary>Returns a server without time zones, which would be most of each start and of each dump.</summary>
+    public static MariaDbSpec CreateMariaDb(params string[] scripts) =>
+        new() { Migrations = [.. scripts.Select(script => SqlMigration.FromSql(script))], LoadTimeZones = false };
+
     /// <summary>Returns a script that creates the schema, and seeds a product if there is none.</summary>
     public static string Seed(string product) => $"{Orders}; INSERT INTO orders SELECT '{product}' WHERE NOT EXISTS (SELECT 1 FROM orders)";
 
@@ -69,7 +73,8 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
 
     protected override void ConfigureServices(IServiceCollection services)
     {
-        services.Configure<TestOptions>(options => (options.VerifyReset, options.ClassSetUps) = (VerifyReset, ClassSetUps));
+        services.Configure<TestOptions>(options =>
+            (options.VerifyReset, options.ClassSetUps, options.FailureBundles) = (VerifyReset, ClassSetUps, false));
         if (BaselineAfterStartup)
         {
             services.UseLevel1();

@@ -36,6 +36,12 @@ internal sealed class TestSystem(params ITopologySpec[] servers) : SystemFixture
 /// <summary>Work that goes on in the background until it is disposed.</summary>
 internal sealed class BackgroundLoop : IAsyncDisposable
 {
+    /// <summary>The steps of a job that outlasts a quiet period plus the two seconds after which a repetition is a heartbeat.</summary>
+    public const int JobSteps = 24;
+
+    /// <summary>A second longer than the pause between steps, so that a stalled machine does not look like a finished worker.</summary>
+    public static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(1.2);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _loop;
 
@@ -46,7 +52,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
         for (var step = 0; step < count && !_stop.IsCancellationRequested; step++)
         {
             await stepAsync(step);
-            await Task.Delay(TimeSpan.FromMilliseconds(20));
+            await Task.Delay(TimeSpan.FromMilliseconds(200));
         }
     });
 

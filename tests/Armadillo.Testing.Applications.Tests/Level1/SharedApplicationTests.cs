@@ -1,11 +1,13 @@
 using Armadillo.Testing.RabbitMq;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RabbitMQ.Client;
 using static Armadillo.Testing.Applications.Tests.RabbitMqApplicationTests;
 
 namespace Armadillo.Testing.Applications.Tests.Level1;
 
-public sealed class SharedApplicationTests(SharedBroker shared) : IClassFixture<SharedBroker>
+[Collection(nameof(SharedBroker))]
+public sealed class SharedApplicationTests(SharedBroker shared)
 {
     [Fact]
     public async Task An_application_that_a_test_starts_and_stores_in_a_field_keeps_what_it_declares_at_first_use()
@@ -29,6 +31,7 @@ public sealed class SharedApplicationTests(SharedBroker shared) : IClassFixture<
             await channel.ExchangeDeclarePassiveAsync("a");
             await channel.ExchangeDeclarePassiveAsync("b");
         }))));
-        broker.Shared!.Dispose();
+        broker.Shared!.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        broker.Shared.Dispose();
     }
 }

@@ -120,15 +120,4 @@ internal static class Caches
             return Task.CompletedTask;
         }
     }
-
-    public static class LoginAtTestServer
-    {
-        private static string? _id;
-
-        public static async Task RunAsync(SetUpClients shop, string own)
-        {
-            await shop.PostAsync(Insert(own));
-            _id ??= await shop.PostAsync(Select);
-        }
-    }
 }

@@ -9,35 +9,41 @@ namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 /// <summary>A static field shares data only if the work behind it has written. Each set-up can run in only one test.</summary>
 public sealed class GuardedWriteTests : IAsyncLifetime
 {
+    private const string Separate = "rice,tea and salt,tea";
+    private const string Shared = "milk,rice,tea and milk,salt,tea";
+
     private static readonly PostgresSpec _spec = new() { Migrations = [SqlMigration.FromSql(ShopDatabase.Seed("tea"))] };
 
     private readonly TestSeries<ShopDatabase> _tests = Series.AtLevel1(() => new ShopDatabase(_spec));
-    private WebApplication _application = null!;
 
-    public async Task InitializeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _tests.DisposeAsync().AsTask();
+
+    [Fact]
+    public Task A_cache_shares_nothing() => ExpectInTwoClassesAsync(typeof(Caches).GetNestedTypes(), Separate);
+
+    [Fact]
+    public Task Guarded_work_that_writes_is_shared_however_it_reaches_the_server() =>
+        ExpectInTwoClassesAsync(typeof(Seeds).GetNestedTypes(), Shared);
+
+    /// <summary>The other set-ups run without an application, for which each of them would wait.</summary>
+    [Fact]
+    public async Task Requests_to_a_test_server_are_told_apart_in_the_same_way()
     {
         var address = _tests.Fixture.ConnectionString;
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseTestServer();
-        _application = builder.Build();
-        _application.MapPost("/", (string sql) => ShopDatabase.RunAsync(address, sql));
-        await _application.StartAsync();
+        await using var application = builder.Build();
+        application.MapPost("/", (string sql) => ShopDatabase.RunAsync(address, sql));
+        await application.StartAsync();
+        using var client = application.GetTestClient();
+
+        await ExpectInTwoClassesAsync([typeof(LoginAtTestServer)], Separate, client);
+        await ExpectInTwoClassesAsync([typeof(RegistrationAtTestServer)], Shared, client);
+        await application.StopAsync();
     }
-
-    public async Task DisposeAsync()
-    {
-        await _application.StopAsync();
-        await _application.DisposeAsync();
-        await _tests.DisposeAsync();
-    }
-
-    [Fact]
-    public Task A_cache_shares_nothing() => ExpectInTwoClassesAsync(typeof(Caches), "rice,tea and salt,tea");
-
-    [Fact]
-    public Task Guarded_work_that_writes_is_shared_however_it_reaches_the_server() =>
-        ExpectInTwoClassesAsync(typeof(Seeds), "milk,rice,tea and milk,salt,tea");
 
     [Fact]
     public async Task A_guarded_write_that_leaves_no_trace_in_the_log_is_shared()
@@ -48,12 +54,12 @@ public sealed class GuardedWriteTests : IAsyncLifetime
         Assert.Equal("milk,salt,tea", await RunClassAsync(typeof(UnloggedSeed), "salt"));
     }
 
-    private async Task ExpectInTwoClassesAsync(Type setUps, string expected)
+    private async Task ExpectInTwoClassesAsync(Type[] setUps, string expected, HttpClient? client = null)
     {
         var results = new List<(string SetUp, string Products)>();
-        foreach (var setUp in setUps.GetNestedTypes())
+        foreach (var setUp in setUps)
         {
-            results.Add((setUp.Name, $"{await RunClassAsync(setUp, "rice")} and {await RunClassAsync(setUp, "salt")}"));
+            results.Add((setUp.Name, $"{await RunClassAsync(setUp, "rice", client)} and {await RunClassAsync(setUp, "salt", client)}"));
         }
 
         Assert.NotEmpty(results);
@@ -61,12 +67,11 @@ public sealed class GuardedWriteTests : IAsyncLifetime
     }
 
     /// <returns>The products with which its test starts.</returns>
-    private async Task<string> RunClassAsync(Type setUp, string own)
+    private async Task<string> RunClassAsync(Type setUp, string own, HttpClient? client = null)
     {
         var shop = _tests.Fixture;
         var runAsync = setUp.GetMethod("RunAsync")!.CreateDelegate<Func<SetUpClients, string, Task>>();
         var series = new ClassSeries<ShopDatabase>(_tests, own, setUp);
-        using var client = _application.GetTestClient();
         var products = "";
         try
         {
@@ -77,6 +82,35 @@ public sealed class GuardedWriteTests : IAsyncLifetime
         finally
         {
             await series.EndAsync();
+        }
+    }
+
+    private static class LoginAtTestServer
+    {
+        private static string? _id;
+
+        public static async Task RunAsync(SetUpClients shop, string own)
+        {
+            await shop.PostAsync(SetUpClients.Insert(own));
+            _id ??= await shop.PostAsync(SetUpClients.Select);
+        }
+    }
+
+    private static class RegistrationAtTestServer
+    {
+        private static bool _isDone;
+
+        public static async Task RunAsync(SetUpClients shop, string own)
+        {
+            await shop.PostAsync(Seeds.Touch);
+            if (!_isDone)
+            {
+                await shop.PostAsync(SetUpClients.Insert("milk"));
+                await shop.PostAsync(SetUpClients.Select);
+                _isDone = true;
+            }
+
+            await shop.PostAsync(SetUpClients.Insert(own));
         }
     }
 

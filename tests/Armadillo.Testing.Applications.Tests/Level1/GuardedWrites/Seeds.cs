@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 internal static class Seeds
 {
     /// <summary>A write before the guarded work, so that a change of the server proves nothing.</summary>
-    private const string Touch = "UPDATE orders SET product = product";
+    public const string Touch = "UPDATE orders SET product = product";
 
     public static class UntracedWrite
     {
@@ -146,24 +146,6 @@ internal static class Seeds
             shop.Run(Insert(own));
             _tokens.GetOrAdd(own, _ => shop.Run(Select));
             return Task.CompletedTask;
-        }
-    }
-
-    public static class RegistrationAtTestServer
-    {
-        private static bool _isDone;
-
-        public static async Task RunAsync(SetUpClients shop, string own)
-        {
-            await shop.PostAsync(Touch);
-            if (!_isDone)
-            {
-                await shop.PostAsync(Insert("milk"));
-                await shop.PostAsync(Select);
-                _isDone = true;
-            }
-
-            await shop.PostAsync(Insert(own));
         }
     }
 

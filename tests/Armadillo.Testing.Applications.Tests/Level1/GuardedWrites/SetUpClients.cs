@@ -8,8 +8,8 @@ namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 
 /// <summary>The ways in which a set-up reaches PostgreSQL with an address that it has stored.</summary>
 /// <param name="address">The connection string.</param>
-/// <param name="application">The client of an application in a test server that runs statements.</param>
-internal sealed class SetUpClients(string address, HttpClient application)
+/// <param name="application">The client of an application in a test server that runs statements, if there is one.</param>
+internal sealed class SetUpClients(string address, HttpClient? application)
 {
     public const string Select = "SELECT count(*) FROM orders";
 
@@ -46,7 +46,7 @@ internal sealed class SetUpClients(string address, HttpClient application)
 
     public async Task<string> PostAsync(string sql)
     {
-        using var response = await application.PostAsync($"/?sql={Uri.EscapeDataString(sql)}", content: null);
+        using var response = await application!.PostAsync($"/?sql={Uri.EscapeDataString(sql)}", content: null);
         return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
     }
 

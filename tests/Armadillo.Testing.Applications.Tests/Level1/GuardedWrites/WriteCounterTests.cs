@@ -8,10 +8,7 @@ namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 
 public sealed class WriteCounterTests
 {
-    private static readonly MariaDbSpec _mariaDb = new()
-    {
-        Migrations = [SqlMigration.FromSql("CREATE TABLE orders (product varchar(9) PRIMARY KEY)")],
-    };
+    private static readonly MariaDbSpec _mariaDb = ShopDatabase.CreateMariaDb("CREATE TABLE orders (product varchar(9) PRIMARY KEY)");
 
     [Fact]
     public async Task Redis_tells_a_guarded_seed_from_a_cached_lookup()

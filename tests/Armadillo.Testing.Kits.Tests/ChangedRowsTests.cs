@@ -16,7 +16,8 @@ public sealed class ChangedRowsTests
     public async Task MariaDB_shows_its_rows()
     {
         var schema = SqlMigration.FromSql("CREATE TABLE items (name text, id int PRIMARY KEY); INSERT INTO items VALUES ('tea', 1);");
-        await using var series = new TestSeries<MariaDbFixture>(() => new MariaDbFixture { InitialSpec = new() { Migrations = [schema] } });
+        await using var series = new TestSeries<MariaDbFixture>(
+            () => new() { InitialSpec = new() { Migrations = [schema], LoadTimeZones = false } });
 
         var exclusive = await FailAsync(series, () => ChangeAsync(series.Fixture.ConnectionString));
         var isolated = await series.RunFailingAsync<TestMariaDb>(database => ChangeAsync(database.ConnectionString));

@@ -65,7 +65,7 @@ public sealed class DroppedMigrationTests
     private sealed class OnMariaDb(List<string> ran, bool appends) : MariaDbFixture(Sql("constructor", ran))
     {
         protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-            spec with { Migrations = [.. appends ? spec.Migrations : [], Sql("configure", ran)] };
+            spec with { Migrations = [.. appends ? spec.Migrations : [], Sql("configure", ran)], LoadTimeZones = false };
     }
 
     private sealed class OnArango(List<string> ran, bool appends) : SingleServerFixture(Aql("constructor", ran))

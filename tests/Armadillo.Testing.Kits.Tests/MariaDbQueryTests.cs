@@ -3,8 +3,18 @@ using MySqlConnector;
 
 namespace Armadillo.Testing.Kits.Tests;
 
+[ObserveConnections]
+public sealed class ObservedMariaDb() : MariaDbFixture(SqlMigration.FromSql("CREATE TABLE orders (id int, product text)"))
+{
+    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { LoadTimeZones = false };
+}
+
+[CollectionDefinition(nameof(ObservedMariaDb))]
+public sealed class SharedMariaDb : ICollectionFixture<ObservedMariaDb>;
+
 [Needs("mariadbd")]
-public sealed class MariaDbQueryTests(TestMariaDb database) : IClassFixture<MariaDbQueryTests.Shop>
+[Collection(nameof(ObservedMariaDb))]
+public sealed class MariaDbQueryTests(TestMariaDb database)
 {
     [Fact]
     public async Task Parameters_are_passed_in_order()
@@ -28,6 +38,4 @@ public sealed class MariaDbQueryTests(TestMariaDb database) : IClassFixture<Mari
     [Fact]
     public Task The_error_of_a_later_statement_is_thrown() =>
         Assert.ThrowsAsync<MySqlException>(() => database.ExecuteScalarAsync<int>("SELECT 1; DELETE FROM missing"));
-
-    public sealed class Shop() : MariaDbFixture(SqlMigration.FromSql("CREATE TABLE orders (id int, product text)"));
 }

@@ -8,7 +8,8 @@ namespace Armadillo.Testing.Kits.Tests;
 
 /// <summary>The tests of the kit itself have the oldest MySqlConnector, which has no counters.</summary>
 [Needs("mariadbd")]
-public sealed class MariaDbRecordingTests(TestMariaDb database) : IClassFixture<MariaDbRecordingTests.Observed>
+[Collection(nameof(ObservedMariaDb))]
+public sealed class MariaDbRecordingTests(TestMariaDb database)
 {
     [Fact]
     public async Task The_counters_of_the_driver_show_a_leaked_connection()
@@ -49,7 +50,4 @@ public sealed class MariaDbRecordingTests(TestMariaDb database) : IClassFixture<
 
         Assert.Equal(warns, sent.Content.Context.Warnings.Printed.Count > 0);
     }
-
-    [ObserveConnections]
-    public sealed class Observed : MariaDbFixture;
 }

@@ -38,7 +38,8 @@ public sealed class MariaDbSpecTests
     [Fact]
     public async Task Migrations_that_fill_only_another_database_fail_with_the_remedy()
     {
-        var spec = new MariaDbSpec { Migrations = [SqlMigration.FromSql("CREATE DATABASE shop; USE shop; CREATE TABLE items (id int)")] };
+        var migration = SqlMigration.FromSql("CREATE DATABASE shop; USE shop; CREATE TABLE items (id int)");
+        var spec = new MariaDbSpec { Migrations = [migration], LoadTimeZones = false };
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
 
         var failure = await Assert.ThrowsAsync<TopologyStartException>(
@@ -71,6 +72,7 @@ public sealed class MariaDbSpecTests
             Password = OddPassword,
             Executable = InstalledProgram.Find("mariadbd", "mariadb-server"),
             Settings = new Dictionary<string, string> { ["general_log"] = "ON", ["log_output"] = "FILE" },
+            LoadTimeZones = false,
         };
         await using (var services = new ServiceCollection()
             .AddArmadillo(options => (options.RootDirectory, options.Retention) = (root, Retention.Keep)).BuildServiceProvider())
@@ -137,6 +139,7 @@ public sealed class MariaDbSpecTests
             User = OddUser,
             Password = OddPassword,
             Settings = new Dictionary<string, string> { ["MAX_CONNECTIONS"] = "77" },
+            LoadTimeZones = false,
         };
     }
 }

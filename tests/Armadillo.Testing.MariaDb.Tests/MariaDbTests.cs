@@ -23,7 +23,8 @@ public sealed class Orders : TopologyFixture<MariaDbSpec>
         -- The end.
         """;
 
-    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Migrations = [MariaDbMigration.FromSql(Schema)] };
+    protected override MariaDbSpec Configure(MariaDbSpec spec) =>
+        spec with { Migrations = [MariaDbMigration.FromSql(Schema)], LoadTimeZones = false };
 }
 
 /// <summary>Tests that ask only for a database of their own run in parallel.</summary>

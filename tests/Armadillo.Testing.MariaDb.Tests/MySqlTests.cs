@@ -91,24 +91,6 @@ public sealed class MySqlTests(ZurichMySql fixture) : IClassFixture<ZurichMySql>
     }
 }
 
-[Needs("mysql")]
-[Slow]
-public sealed class MySqlIdleTests(DumpedMySql mySql) : IClassFixture<DumpedMySql>
-{
-    [Fact]
-    public async Task A_wait_for_an_idle_system_sees_each_write_to_a_row()
-    {
-        var wait = mySql.WaitUntilIdleAsync(TimeSpan.FromSeconds(2));
-        for (var step = 0; !wait.IsCompleted; step++)
-        {
-            await MariaDbQuery.RunAsync(mySql.ConnectionString, $"UPDATE customers SET name = 'step {step}' WHERE id = 2");
-        }
-
-        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => wait);
-        Assert.Contains("""ExcludeFromReset = ["customers"]""", error.Message, StringComparison.Ordinal);
-    }
-}
-
 /// <summary>One series on one server, because MySQL takes seconds to initialize.</summary>
 [Needs("mysql")]
 [Slow]
@@ -126,6 +108,7 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
                 Check(AssertThatAPointHitsBothDriversAsTextAndPreparedAsync),
                 Check(AssertThatTheClientProgramsOfMariaDbAreRefusedAsync),
                 Check(AssertThatClientsWithTlsAreReadAsync),
+                Check(AssertThatAWaitForAnIdleSystemSeesEachWriteToARowAsync),
                 Change("insert", "INSERT INTO customers (name) VALUES (uuid()); INSERT INTO unused VALUES ()") with { IsFast = true },
                 Change("delete", "DELETE FROM customers; DELETE FROM types; DELETE FROM in_memory") with { IsFast = true },
                 Change("truncate", "TRUNCATE orders") with { IsFast = true },
@@ -242,6 +225,21 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         }
 
         await AssertThatAPointHitsBothDriversAsync(server, own);
+    }
+
+    private static async Task AssertThatAWaitForAnIdleSystemSeesEachWriteToARowAsync(MariaDbServer server)
+    {
+        await using var connection = new MySqlConnection($"{server.ConnectionString};Pooling=false");
+        await connection.OpenAsync();
+
+        var wait = server.Baselines.Topology.WaitUntilIdleAsync(TimeSpan.FromSeconds(2));
+        for (var step = 0; !wait.IsCompleted; step++)
+        {
+            await MariaDbQuery.RunAsync(connection, $"UPDATE customers SET name = 'step {step}' WHERE id = 2; DO sleep(0.01)");
+        }
+
+        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => wait);
+        Assert.Contains("""ExcludeFromReset = ["customers"]""", error.Message, StringComparison.Ordinal);
     }
 
     private static async Task AssertThatTheClientProgramsOfMariaDbAreRefusedAsync(MariaDbServer server)

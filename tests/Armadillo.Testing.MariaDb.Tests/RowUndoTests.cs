@@ -93,7 +93,8 @@ public sealed class RowUndoTests(ForeignServer foreign, ITestOutputHelper log)
     {
         const string Order = "SELECT md5(group_concat(n)) FROM keyless";
         const string Delete = "DELETE FROM keyless WHERE n = 7 LIMIT 1";
-        await using var tests = await Series.StartAsync(() => new Seeded(new MariaDbSpec()) { RestoresRowOrder = true });
+        const string Keyless = "CREATE TABLE keyless (n int, note text); INSERT INTO keyless SELECT seq % 50, NULL FROM seq_0_to_1499";
+        await using var tests = await Series.StartAsync(() => new Seeded(new MariaDbSpec(), Keyless) { RestoresRowOrder = true });
         var seeded = await tests.Fixture.RunAsync(Order);
 
         foreach (var change in new[] { Delete, $"{Delete}; INSERT INTO keyless VALUES (7, NULL)" })
@@ -193,8 +194,8 @@ public sealed class RowUndoTests(ForeignServer foreign, ITestOutputHelper log)
         return long.Parse(reader.GetString(1), CultureInfo.InvariantCulture);
     }
 
-    private sealed class Seeded(MariaDbSpec server)
-        : SystemFixture(server with { Name = "db", Migrations = [SqlMigration.FromSql(Schema)], LoadTimeZones = false })
+    private sealed class Seeded(MariaDbSpec server, string schema = Schema)
+        : SystemFixture(server with { Name = "db", Migrations = [SqlMigration.FromSql(schema)], LoadTimeZones = false })
     {
         /// <summary>Stands for the connection of an application. It ends with the server.</summary>
         public MySqlConnection Application { get; private set; } = null!;

@@ -48,7 +48,7 @@ public sealed class RabbitMqWorkerTests
             using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
             while ((await server.GetQueueLengthsAsync(limit.Token)).ContainsKey("unused"))
             {
-                await Task.Yield();
+                await Task.Delay(25, limit.Token);
             }
         })));
 
@@ -142,7 +142,7 @@ public sealed class RabbitMqWorkerTests
                 PaymentStarted.TrySetResult();
                 while ((await server.GetQueueLengthsAsync(CancellationToken.None)).ContainsKey("of-the-test"))
                 {
-                    await Task.Yield();
+                    await Task.Delay(25, CancellationToken.None);
                 }
 
                 await channel.SendAsync("receipts");

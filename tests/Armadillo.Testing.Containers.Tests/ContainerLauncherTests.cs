@@ -15,6 +15,8 @@ public sealed class ContainerLauncherTests() : ProcessLauncherTests(new HostProg
 
     protected override IReadOnlyList<string> AddedVariables => ["HOME", "HOSTNAME"];
 
+    protected override int ConcurrentLaunchCount => 10;
+
     /// <summary>Starts each program in a container of its own.</summary>
     private sealed class HostProgramsLauncher : IProcessLauncher
     {

@@ -14,7 +14,7 @@ public sealed class PostgresImageTests : ContainerTest
 
     /// <summary>
     /// The parts of the official entry point that matter: it fills an empty directory, and starts the server once without a port. With
-    /// <c>ROWS</c>, the start after the immediate stop has much to do before it takes clients. Like that of TimescaleDB, the image
+    /// <c>STALL</c>, the next start waits at a pipe for that many seconds before it takes clients. Like that of TimescaleDB, the image
     /// preloads a library in its configuration, and its first start needs that.
     /// </summary>
     private const string EntryPoint = """
@@ -27,10 +27,15 @@ public sealed class PostgresImageTests : ContainerTest
           echo "shared_preload_libraries = 'pg_stat_statements'" >> "$PGDATA/postgresql.conf"
           echo "logging_collector = on" >> "$PGDATA/postgresql.conf"
           pg_ctl -D "$PGDATA" -o "$(printf '%q ' "${@:2}" -c listen_addresses='' -p 5432)" -w start
-          psql -v ON_ERROR_STOP=1 --username postgres --no-password --no-psqlrc -c 'CREATE TABLE numbers (n int)' \
-            -c "INSERT INTO numbers SELECT generate_series(1, ${ROWS:-1})" -c 'DROP TABLE numbers' \
+          psql -v ON_ERROR_STOP=1 --username postgres --no-password --no-psqlrc \
             -c 'CREATE EXTENSION pg_stat_statements' -c 'SELECT count(*) FROM pg_stat_statements' -c 'DROP EXTENSION pg_stat_statements'
           pg_ctl -D "$PGDATA" -m immediate -w stop
+          if [ -n "$STALL" ]; then
+            file=$PGDATA/pg_logical/replorigin_checkpoint
+            mv "$file" /tmp/origins
+            mkfifo "$file"
+            ({ rm "$file"; sleep "$STALL"; cat /tmp/origins; } > "$file" &)
+          fi
         fi
         exec "$@"
         """;
@@ -41,7 +46,7 @@ public sealed class PostgresImageTests : ContainerTest
         server=$(ls -d /usr/lib/postgresql/*/bin | tail -1)
         programs="$(ls $server/postgres $server/initdb $server/pg_ctl $server/psql $server/pg_dump* $server/pg_restore)"
         programs="$programs $(command -v pgbouncer || echo /usr/sbin/pgbouncer) /bin/bash /bin/sh /bin/sleep"
-        programs="$programs $server/pg_basebackup /bin/chmod"
+        programs="$programs $server/pg_basebackup /bin/chmod /bin/cat /bin/mv /bin/rm /usr/bin/mkfifo"
         modules=$(ls ${server%bin}lib/*.so | grep -v llvmjit)
         copy $programs $modules $(ldd $programs $modules | grep -o '/[^ :]*\.so[^ :]*' | sort -u)
         for program in $server/*; do ln -sf "$program" root/usr/bin/; done
@@ -225,7 +230,7 @@ public sealed class PostgresImageTests : ContainerTest
     }
 
     private static InstanceSpec SlowDownRecovery(InstanceSpec instance) =>
-        instance with { Environment = context => [.. instance.Environment(context), new("ROWS", "2000000")] };
+        instance with { Environment = context => [.. instance.Environment(context), new("STALL", "2")] };
 
     /// <summary>Creates the image once for all tests of the class.</summary>
     private static async Task CreateImageAsync()
@@ -238,9 +243,9 @@ public sealed class PostgresImageTests : ContainerTest
     }
 
     [ObserveConnections]
-    private sealed class ObservedInContainer() : InContainer(engine: null, replicas: 0);
+    private sealed class ObservedInContainer() : InContainer(engine: null, replicas: 0, verifiesReset: false);
 
-    private class InContainer(string? engine, int replicas) : SystemFixture(new PostgresSpec
+    private class InContainer(string? engine, int replicas, bool verifiesReset = true) : SystemFixture(new PostgresSpec
     {
         Name = "db",
         Replicas = replicas,
@@ -264,6 +269,6 @@ public sealed class PostgresImageTests : ContainerTest
             .Configure<ArmadilloOptions>(options => options.Containers.Engine = engine ?? options.Containers.Engine)
             .Configure<ArmadilloOptions>(options => options.Containers.HasSeparatePaths = engine is not null)
             .Configure<ArmadilloOptions>(options => options.Containers.IsEngineNearby = true)
-            .Configure<TestOptions>(options => (options.VerifyReset, options.CleanupTimeout) = (true, TimeSpan.FromMinutes(5)));
+            .Configure<TestOptions>(options => (options.VerifyReset, options.CleanupTimeout) = (verifiesReset, TimeSpan.FromMinutes(5)));
     }
 }

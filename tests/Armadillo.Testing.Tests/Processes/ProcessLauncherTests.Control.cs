@@ -129,7 +129,7 @@ public abstract partial class ProcessLauncherTests
     [Fact]
     public async Task Concurrent_launches_do_not_interfere_with_each_other()
     {
-        var launches = Enumerable.Range(0, 40).Select(async code =>
+        var launches = Enumerable.Range(0, ConcurrentLaunchCount).Select(async code =>
         {
             var process = await _bench.StartAsync("sh", "-c", string.Create(CultureInfo.InvariantCulture, $"exit {code}"));
             return (code, exit: await process.Exited.WaitAsync(Workbench.TimeoutToken));

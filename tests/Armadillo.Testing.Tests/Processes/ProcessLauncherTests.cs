@@ -22,6 +22,9 @@ public abstract partial class ProcessLauncherTests : IAsyncLifetime
     /// <summary>State of the threads of a suspended process, as the process table shows it.</summary>
     protected virtual char SuspendedState => 'T';
 
+    /// <summary>How many processes are launched at once. A launcher whose launches are costly may take fewer.</summary>
+    protected virtual int ConcurrentLaunchCount => 40;
+
     /// <summary>Variables that the launcher adds to those of the launch.</summary>
     protected virtual IReadOnlyList<string> AddedVariables => ["ARMADILLO_INSTANCE"];
 

@@ -96,7 +96,7 @@ public sealed class MariaDbTlsTests(Maria maria)
     }
 
     [ObserveConnections]
-    private sealed class Encrypted(string file) : SystemFixture(new MariaDbSpec
+    private sealed class Encrypted(string file) : ForegroundSystem(new MariaDbSpec
     {
         Name = "db",
         Arguments = [$"--ssl-cert={file}", $"--ssl-key={file}"],

@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Sweeps.Tests;
 
 /// <summary>Its server has the same name as that of <see cref="Ledger"/>.</summary>
 [ObserveConnections]
-public sealed class BalanceCache() : SystemFixture(new RedisSpec { Name = "db" });
+public sealed class BalanceCache() : ForegroundSystem(new RedisSpec { Name = "db" });
 
 /// <summary>Sweeps actions whose servers are in two fixtures.</summary>
 public sealed class SeveralFixturesTests(Ledger ledger, BalanceCache cache)

@@ -5,6 +5,7 @@ using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Redis;
 using Armadillo.Testing.SweptProgram;
 using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Sweeps.Tests;
 
@@ -80,25 +81,32 @@ public sealed class Backend() : SystemFixture(Schema.Database, Schema.Applicatio
         .UseSetting("Payments", this["payments"].Access["url"]));
 }
 
-[ObserveConnections]
-public sealed class Ledger() : SystemFixture(Schema.Database);
+/// <summary>Servers for actions that await all of their work, so each of the many waits for an idle system can be short.</summary>
+public abstract class ForegroundSystem(params ITopologySpec[] servers) : SystemFixture(servers)
+{
+    protected override void ConfigureServices(IServiceCollection services) =>
+        services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromMilliseconds(50));
+}
 
 [ObserveConnections]
-public sealed class Stores() : SystemFixture(
+public sealed class Ledger() : ForegroundSystem(Schema.Database);
+
+[ObserveConnections]
+public sealed class Stores() : ForegroundSystem(
     Schema.Database with { Password = Password, ExcludeFromReset = ["heartbeats"] }, new RedisSpec { Name = "cache" })
 {
     public const string Password = "Quiet-Meadow-Lantern-17";
 }
 
 [ObserveConnections]
-public sealed class Maria() : SystemFixture(new MariaDbSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema.Accounts)] });
+public sealed class Maria() : ForegroundSystem(new MariaDbSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema.Accounts)] });
 
 [ObserveConnections]
-public sealed class MySql() : SystemFixture(
+public sealed class MySql() : ForegroundSystem(
     new MariaDbSpec { Name = "db", Executable = Prerequisites.MySqlServer, Migrations = [SqlMigration.FromSql(Schema.Accounts)] });
 
 [ObserveConnections]
-public sealed class Mongo() : SystemFixture(new MongoDbSpec { Name = "db" });
+public sealed class Mongo() : ForegroundSystem(new MongoDbSpec { Name = "db" });
 
 // Equal system fixtures do not share their servers by themselves.
 [CollectionDefinition(nameof(BusyShop))]

@@ -53,7 +53,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
             shop["web"],
             async token =>
             {
-                while (await Record.ExceptionAsync(() => shop["web"].HttpClient.PostAsync("/save", token)) is HttpRequestException)
+                while (await Record.ExceptionAsync(() => shop["web"].HttpClient.PostAsync("/transaction", token)) is HttpRequestException)
                 {
                     await Task.Delay(TimeSpan.FromMilliseconds(50), token);
                 }
@@ -105,7 +105,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
         var repeating = Options with { Only = "after COMMIT (INSERT lines, INSERT orders)", CallerRepeats = true };
 
         var half = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/two-inserts"), options));
-        var twice = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/save"), repeating));
+        var twice = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/transaction"), repeating));
 
         Assert.Matches(@"\AWrites to .* without one transaction: lines lacks 1 row\nWrong data after a crash of web", half.Message);
         Assert.Matches(@"\AWrite to (lines|orders) that a retry repeats: \1 has 1 row too many\n", twice.Message);

@@ -60,7 +60,8 @@ public sealed class LostResponseTests(Backend backend, TestDatabase database)
 }
 
 [Slow]
-public sealed class SweepLimitTests(Stores stores, RedisServer cache) : IClassFixture<Stores>
+[Collection(nameof(Stores))]
+public sealed class SweepLimitTests(Stores stores, RedisServer cache)
 {
     [Fact]
     public async Task Every_request_on_a_connection_that_cannot_be_read_is_a_point()

@@ -4,7 +4,8 @@ using StackExchange.Redis;
 
 namespace Armadillo.Testing.Sweeps.Tests.Readers;
 
-public sealed class StoreReaderTests(Stores stores) : IClassFixture<Stores>
+[Collection(nameof(Stores))]
+public sealed class StoreReaderTests(Stores stores)
 {
     [Fact]
     public async Task The_PostgreSQL_reader_finds_the_effects_in_any_slicing()

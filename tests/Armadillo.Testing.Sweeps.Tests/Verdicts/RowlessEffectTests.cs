@@ -7,7 +7,8 @@ using StackExchange.Redis;
 
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
-public sealed class RowlessEffectTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
+[Collection(nameof(Stores))]
+public sealed class RowlessEffectTests(Stores stores, TestDatabase database)
 {
     private const string Code = """
         CREATE TABLE claims (id int PRIMARY KEY, note text);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.FailurePoints;
@@ -10,11 +11,15 @@ using RabbitMQ.Client.Events;
 const string AddOrder = "INSERT INTO orders DEFAULT VALUES";
 const string AddLine = "INSERT INTO lines DEFAULT VALUES";
 
-var builder = WebApplication.CreateBuilder(args);
+var builder = WebApplication.CreateSlimBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Critical);
 builder.Services.AddSingleton(_ => NpgsqlDataSource.Create(builder.Configuration["Db"]!));
 builder.Services.AddSingleton<Store>();
-builder.Services.AddHttpClient("payments").AddStandardResilienceHandler(options => options.Retry.Delay = TimeSpan.FromMilliseconds(10));
+if (builder.Configuration["Payments"] is { } payments)
+{
+    Payments.AddClient(builder.Services, new Uri(payments));
+}
+
 if (builder.Configuration["Housekeeping"] is not null)
 {
     builder.Services.AddHostedService<Housekeeper>();
@@ -37,37 +42,28 @@ if (builder.Configuration["Queue"] is { } broker)
 
 var app = builder.Build();
 var directConnections = new List<TcpClient>();
-app.MapPost("/two-inserts", async (Store store) =>
+Map("/two-inserts", async (store, _) =>
 {
     await store.RunAsync(AddOrder);
     await store.RunAsync("SELECT add_line()");
 });
-app.MapPost("/parallel", (Store store) => Task.WhenAll(store.RunAsync(AddOrder), store.RunAsync(AddLine)));
-app.MapPost("/marked", async (Store store, int? port) =>
+Map("/parallel", (store, _) => store.RunAtOnceAsync(AddOrder, AddLine));
+Map("/marked", async (store, query) =>
 {
-    if (port is not null)
-    {
-        directConnections.Add(new TcpClient(IPAddress.Loopback.ToString(), port.Value));
-    }
-
+    directConnections.Add(new TcpClient(IPAddress.Loopback.ToString(), int.Parse(query["port"]!, CultureInfo.InvariantCulture)));
     await store.RunAsync($"{AddOrder}; {AddLine}");
     await FailPoint.HitAsync("order-stored");
 });
-app.MapPost("/jobs", (Store store) => store.RunAsync("INSERT INTO jobs DEFAULT VALUES"));
-app.MapPost("/save", (Store store, Guid? id) => store.SaveAsync(id));
-app.MapPost("/charges", (Store store, string? key) =>
-    store.RunAsync("INSERT INTO charges VALUES ($1) ON CONFLICT DO NOTHING", key ?? Guid.NewGuid().ToString()));
-app.MapPost("/pay", async (IHttpClientFactory clients, IConfiguration settings, string? key) =>
-{
-    using var content = new StringContent("10 EUR");
-    var address = new Uri(new Uri(settings["Payments"]!), key is null ? "/charges" : $"/charges?key={key}");
-    using var response = await clients.CreateClient("payments").PostAsync(address, content);
-    response.EnsureSuccessStatusCode();
-});
-app.MapPost("/deposit", async (Store store) =>
+Map("/jobs", (store, _) => store.RunAsync("INSERT INTO jobs DEFAULT VALUES"));
+Map("/transaction", (store, _) => store.CommitAsync($"{AddLine}; {AddOrder}"));
+Map("/save", (store, query) => store.SaveAsync(Guid.TryParse(query["id"], out var id) ? id : null));
+Map("/charges", (store, query) =>
+    store.RunAsync("INSERT INTO charges VALUES ($1) ON CONFLICT DO NOTHING", (string?)query["key"] ?? Guid.NewGuid().ToString()));
+app.MapPost("/pay", Payments.PayAsync);
+Map("/deposit", async (store, _) =>
     await store.RunAsync("UPDATE accounts SET balance = $1 WHERE id = 1", (int)(await store.RunAsync(Store.ReadBalance))! + 10));
-app.MapPost("/process-id", (Store store) => store.RunAsync("INSERT INTO bookings (seat_id) VALUES ($1)", Environment.ProcessId));
-app.MapPost("/fragile", async (Store store) =>
+Map("/process-id", (store, _) => store.RunAsync("INSERT INTO bookings (seat_id) VALUES ($1)", Environment.ProcessId));
+Map("/fragile", async (store, _) =>
 {
     try
     {
@@ -80,7 +76,7 @@ app.MapPost("/fragile", async (Store store) =>
 });
 
 // The line comes later than a sweep waits for an idle system, also when the response to the order was lost.
-app.MapPost("/late", async (Store store) =>
+Map("/late", async (store, query) =>
 {
     const string AddLines = "INSERT INTO lines SELECT id FROM orders ON CONFLICT DO NOTHING";
     _ = Task.Delay(TimeSpan.FromSeconds(1.5)).ContinueWith(_ => store.RunAsync(AddLines), TaskScheduler.Default);
@@ -88,8 +84,8 @@ app.MapPost("/late", async (Store store) =>
 });
 if (builder.Configuration["Journal"] is { } journal)
 {
-    app.MapPost("/forget", () => File.Delete(journal));
-    app.MapPost("/journal", async (Store store) =>
+    Map("/forget", (_, _) => Task.Run(() => File.Delete(journal)));
+    Map("/journal", async (store, _) =>
     {
         await File.WriteAllTextAsync(journal, "an order");
         await store.RunAsync(AddOrder);
@@ -111,3 +107,7 @@ if (builder.Configuration["Registers"] is not null)
 }
 
 await app.RunAsync();
+
+// Sweeps start this program dozens of times, and a handler with bound parameters would be compiled at each start.
+void Map(string path, Func<Store, IQueryCollection, Task> handleAsync) =>
+    app.MapPost(path, context => handleAsync(context.RequestServices.GetRequiredService<Store>(), context.Request.Query));

@@ -14,6 +14,24 @@ public sealed class Store(NpgsqlDataSource database)
         return await command.ExecuteScalarAsync();
     }
 
+    /// <summary>Connects first, because on a busy machine a login can take so long that a sweep stops waiting for its statement.</summary>
+    public async Task RunAtOnceAsync(string oneSql, string otherSql)
+    {
+        await using var first = await database.OpenConnectionAsync();
+        await using var second = await database.OpenConnectionAsync();
+        await using NpgsqlCommand one = new(oneSql, first), other = new(otherSql, second);
+        await Task.WhenAll(one.ExecuteNonQueryAsync(), other.ExecuteNonQueryAsync());
+    }
+
+    public async Task CommitAsync(string sql)
+    {
+        await using var connection = await database.OpenConnectionAsync();
+        await using var transaction = await connection.BeginTransactionAsync();
+        await using var command = new NpgsqlCommand(sql, connection);
+        await command.ExecuteNonQueryAsync();
+        await transaction.CommitAsync();
+    }
+
     /// <summary>Stores an order and its line in one transaction, which EF Core retries after a transient failure.</summary>
     /// <param name="id">The key of both; null lets the database generate the keys, so that a retry stores them again.</param>
     public async Task SaveAsync(Guid? id)

@@ -35,6 +35,10 @@ public abstract partial class SweptRun(string project, string sweep, params IRea
                 ["ARMADILLO_SWEEP_ROUTES"] = Routes,
                 ["ARMADILLO_SWEEP_ACCEPTED_FILE"] = path,
                 ["ARMADILLO_TESTS__BUNDLE_DIRECTORY"] = Root,
+                ["ARMADILLO_LIFECYCLE__MEASUREMENT_INTERVAL"] = "1m",
+
+                // Each wait polls the servers. The one suite whose requests leave work behind sets a longer period.
+                ["ARMADILLO_TESTS__QUIET_PERIOD"] = "50ms",
             };
         }
     }

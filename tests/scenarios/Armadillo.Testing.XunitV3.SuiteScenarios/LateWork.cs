@@ -2,6 +2,7 @@ using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 using Xunit;
@@ -13,7 +14,12 @@ public sealed class Votes() : PostgresFixture(SqlMigration.FromSql("""
     CREATE TABLE queued_votes (note text);
     CREATE TABLE totals AS SELECT 0 AS votes;
     CREATE TABLE orders AS SELECT 'open' AS status, 'none' AS address;
-    """));
+    """))
+{
+    /// <summary>The library's default, which covers the timers of the routes. The run has a shorter one.</summary>
+    protected override void ConfigureServices(IServiceCollection services) =>
+        services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromMilliseconds(300));
+}
 
 /// <summary>Routes that are over with their response for one request, and leave work behind for another, or from other data.</summary>
 public sealed class LateWork(Votes votes) : IClassFixture<Votes>, IAsyncLifetime

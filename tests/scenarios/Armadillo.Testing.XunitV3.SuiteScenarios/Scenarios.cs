@@ -14,7 +14,8 @@ namespace Scenarios;
 
 public sealed class Postgres() : PostgresFixture(SqlMigration.FromSql(Accounts.Schema));
 
-public sealed class Maria() : SystemFixture(new MariaDbSpec { Name = "db", Migrations = [SqlMigration.FromSql(Accounts.Schema)] });
+public sealed class Maria() : SystemFixture(
+    new MariaDbSpec { Name = "db", Migrations = [SqlMigration.FromSql(Accounts.Schema)], LoadTimeZones = false });
 
 public sealed class OnPostgres(Postgres postgres) : IClassFixture<Postgres>
 {

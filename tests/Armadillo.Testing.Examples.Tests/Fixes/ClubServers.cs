@@ -10,10 +10,13 @@ using Npgsql;
 
 namespace Examples.Fixes;
 
-/// <summary>The servers of docs/fixes.md. They run its SQL blocks as the page has them.</summary>
+/// <summary>Only one section has a cache, and a sweep resets and polls every server of its fixtures.</summary>
 [ObserveConnections]
-public sealed partial class ClubServers() : SystemFixture(
-    new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema)] }, new RedisSpec { Name = "cache" })
+public sealed class ClubCache() : SystemFixture(new RedisSpec { Name = "cache" });
+
+/// <summary>The database of docs/fixes.md. It runs the SQL blocks as the page has them.</summary>
+[ObserveConnections]
+public sealed partial class ClubServers() : SystemFixture(new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema)] })
 {
     private const string Schema = """
         CREATE TABLE members (

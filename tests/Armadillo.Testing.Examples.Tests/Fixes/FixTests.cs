@@ -116,18 +116,21 @@ public sealed class FixTests(ClubServers servers) : IClassFixture<ClubServers>
     public async Task Stale_cache()
     {
         const string Section = "Stale cache";
-        await using var redis = await ConnectionMultiplexer.ConnectAsync(servers["cache"].Access["connectionString"]);
+        await using var system = new ClubCache();
+        await system.StartAsync();
+        var (race, loss) = (_race with { OtherFixtures = [system] }, _loss with { OtherFixtures = [system] });
+        await using var redis = await ConnectionMultiplexer.ConnectAsync(system["cache"].Access["connectionString"]);
         var cache = redis.GetDatabase();
         var (read, write) = (With(db => GetPointsAsync(db, cache, 1)), With(db => SetPointsAsync(db, cache, 1, 20)));
-        await AssertFindingAsync(servers.SweepRacesAsync(read, write, _race), "Stale cache of members: points has 1 key too many", Section);
+        await AssertFindingAsync(servers.SweepRacesAsync(read, write, race), "Stale cache of members: points has 1 key too many", Section);
         await AssertFindingAsync(
-            servers.SweepLostResponsesAsync(write, _loss with { Arrange = read, Only = "after UPDATE members" }),
+            servers.SweepLostResponsesAsync(write, loss with { Arrange = read, Only = "after UPDATE members" }),
             @"Stale cache of members: UPDATE members happened without (UNLINK|DEL) points:\*",
             Section);
 
         var readCurrent = With(db => GetCurrentPointsAsync(db, cache, 1));
-        await servers.SweepRacesAsync(readCurrent, WriteVersionAsync, _race);
-        await servers.SweepLostResponsesAsync(WriteVersionAsync, _loss with { Arrange = readCurrent });
+        await servers.SweepRacesAsync(readCurrent, WriteVersionAsync, race);
+        await servers.SweepLostResponsesAsync(WriteVersionAsync, loss with { Arrange = readCurrent });
 
         Task<HttpStatusCode> WriteVersionAsync(CancellationToken token) => servers.RunSqlAsync(Section, token, ("id", 1), ("points", 20));
     }

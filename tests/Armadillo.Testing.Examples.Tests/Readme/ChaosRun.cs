@@ -30,6 +30,8 @@ public sealed class EtcdTests(EtcdCluster etcd) : IClassFixture<EtcdCluster>
 
     private async Task<JsonNode> PostAsync(ChaosClient client, string method, object request, CancellationToken token)
     {
+        // At full speed, the six clients and their servers would keep a CPU busy.
+        await Task.Delay(TimeSpan.FromMilliseconds(50), token);
         using var response = await client.Pick(etcd.Topology.Instances).HttpClient.PostAsJsonAsync($"/v3/kv/{method}", request, token);
         return (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(token))!;
     }

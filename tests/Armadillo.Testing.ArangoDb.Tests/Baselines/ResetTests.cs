@@ -329,7 +329,7 @@ public sealed class ResetTests
     private sealed class WithTwoCoordinators : ClusterFixture
     {
         protected override ClusterSpec Configure(ClusterSpec spec) =>
-            spec with { Arangod = Lab.TestedArangod, Agents = 1, DbServers = 1, Coordinators = 2 };
+            spec with { Arangod = Lab.TestedArangod, Agents = 1, Coordinators = 2 };
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
             Shop.SendAsync(Cluster, """POST /_api/database {"name":"shop","users":[{"username":"clerk","passwd":"secret"}]}""");

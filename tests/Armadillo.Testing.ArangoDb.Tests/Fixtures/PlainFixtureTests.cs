@@ -217,7 +217,7 @@ public sealed class PlainFixtureTests
 
     internal sealed class WarmCluster : ClusterFixture
     {
-        protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1, DbServers = 1 };
+        protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1 };
 
         protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(
             options => (options.KeepWarm, options.IsCi, options.ReservedMemoryPerInstance) = (TimeSpan.FromMinutes(2), false, 1));

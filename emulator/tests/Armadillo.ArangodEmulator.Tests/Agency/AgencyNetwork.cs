@@ -87,7 +87,7 @@ internal sealed class AgencyNetwork : IAsyncDisposable
             foreach (var endpoint in _running.Keys)
             {
                 if (_running.TryGetValue(endpoint, out var agent) && agent.Leading && !_isolated.ContainsKey(endpoint)
-                    && (await PostAsync(endpoint, "read", """[["/"]]""")).Status == 200)
+                    && (await PostAsync(endpoint, "read", """[["/anything"]]""")).Status == 200)
                 {
                     answer = endpoint;
                     return true;

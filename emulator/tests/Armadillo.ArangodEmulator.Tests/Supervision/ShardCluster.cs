@@ -153,8 +153,9 @@ internal sealed class ShardCluster : IAsyncDisposable
 
     private async Task ReportAsync()
     {
-        var state = await Network.GetAsync(await Network.LeaderAsync(), "state");
-        if (state.Status != 200 || state.Body!["agency"]!["arango"] is not { } arango)
+        const string Query = """[["/arango/Plan/Collections","/arango/Current/Collections"]]""";
+        var read = await Network.PostAsync(await Network.LeaderAsync(), "read", Query);
+        if (read.Status != 200 || read.Body![0]!["arango"] is not { } arango)
         {
             return;
         }

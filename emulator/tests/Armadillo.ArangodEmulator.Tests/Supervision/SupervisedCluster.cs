@@ -71,7 +71,7 @@ internal sealed class SupervisedCluster : IAsyncDisposable
 
     /// <summary>Value in the committed store, as JSON text; empty when absent.</summary>
     public async Task<string> AtAsync(string path) =>
-        (await Network.GetAsync(await Network.LeaderAsync(), "state")).At("agency/arango/" + path);
+        (await Network.AskLeaderAsync("read", $"""[["/arango/{path}"]]""")).At($"0/arango/{path}");
 
     /// <summary>All values that the log ever wrote at a path below a key, in order.</summary>
     public async Task<List<string>> HistoryAsync(string path, string member)

@@ -117,6 +117,8 @@ public sealed class AcknowledgedWritesTests(ITestOutputHelper output)
 
     private static async Task<AgencyNetwork.Reply?> TryAsync(AgencyNetwork network, int turn, string route, string body)
     {
+        // The writers still outrun the compaction of the log while a member is away.
+        await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System);
         try
         {
             var endpoint = network.Endpoints.FirstOrDefault(e => network.Running.TryGetValue(e, out var a) && a.Leading) ?? network.Endpoints[turn % 3];
@@ -131,7 +133,6 @@ public sealed class AcknowledgedWritesTests(ITestOutputHelper output)
             // The member is down just now.
         }
 
-        await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System);
         return null;
     }
 }

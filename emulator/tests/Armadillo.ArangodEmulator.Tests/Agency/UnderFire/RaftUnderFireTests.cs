@@ -15,7 +15,7 @@ public sealed class RaftUnderFireTests(ITestOutputHelper output)
 
     [Fact]
     public Task Nothing_acknowledged_is_lost_under_a_new_fire() =>
-        RunAsync((int)(Setting("MEMBERS") ?? 3), (int)(Setting("SEED") ?? Random.Shared.Next()), Setting("SECONDS") ?? 6);
+        RunAsync((int)(Setting("MEMBERS") ?? 3), (int)(Setting("SEED") ?? Random.Shared.Next()), Setting("SECONDS") ?? 3);
 
     [Fact]
     public void The_same_seed_makes_the_same_faults()

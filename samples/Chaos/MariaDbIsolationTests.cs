@@ -4,7 +4,10 @@ using MySqlConnector;
 
 namespace ChaosRuns;
 
-public sealed class MariaDbLists() : MariaDbFixture(SqlMigration.FromSql(SqlLists.Schema));
+public sealed class MariaDbLists() : MariaDbFixture(SqlMigration.FromSql(SqlLists.Schema))
+{
+    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { LoadTimeZones = false };
+}
 
 /// <summary>Compares the anomalies of each isolation level with the rows for InnoDB in https://github.com/ept/hermitage.</summary>
 public sealed class MariaDbIsolationTests(MariaDbLists database) : IClassFixture<MariaDbLists>

@@ -17,6 +17,7 @@ public sealed class PostgresFailoverTests(PostgresServer server, ITestOutputHelp
     {
         FaultDuration = TimeSpan.FromMilliseconds(500),
         QuietDuration = TimeSpan.FromMilliseconds(200),
+        OperationInterval = TimeSpan.FromMilliseconds(20),
     };
 
     [Fact]

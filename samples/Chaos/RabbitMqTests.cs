@@ -26,6 +26,7 @@ public sealed class RabbitMqTests(Consumers system, ITestOutputHelper output) : 
     {
         FaultDuration = TimeSpan.FromMilliseconds(200),
         QuietDuration = TimeSpan.FromMilliseconds(500),
+        OperationInterval = TimeSpan.FromMilliseconds(20),
         SettleTimeout = TimeSpan.FromSeconds(1),
         OperationTimeout = TimeSpan.FromSeconds(10),
     };

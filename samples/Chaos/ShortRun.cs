@@ -10,7 +10,7 @@ internal static class ShortRun
     public static TimeSpan Duration { get; } = TimeSpan.FromSeconds(1);
 
     public static ChaosOptions Options { get; } =
-        new() { FaultDuration = TimeSpan.FromSeconds(2), OperationInterval = TimeSpan.FromMilliseconds(20) };
+        new() { FaultDuration = TimeSpan.FromSeconds(2), OperationInterval = TimeSpan.FromMilliseconds(50) };
 
     /// <summary>
     /// Repeats a run until it finds a violation. A fault that lasts until the failover nearly always causes one, but on a busy machine the

@@ -13,7 +13,9 @@ internal sealed class SqlLists(DbDataSource source, string appendSql, Func<Excep
 {
     public const string Schema = "CREATE TABLE lists (id varchar(40) PRIMARY KEY, items text)";
 
-    private const int MaxRuns = 60;
+    private const int MaxRuns = 150;
+
+    private static readonly TimeSpan _runDuration = TimeSpan.FromMilliseconds(400);
 
     /// <summary>The columns of Hermitage's table that lists can show. Its P4 is a lost update.</summary>
     private static readonly IsolationAnomaly[] _columns =
@@ -39,7 +41,7 @@ internal sealed class SqlLists(DbDataSource source, string appendSql, Func<Excep
         SortedSet<IsolationAnomaly> found = [];
         for (var run = 0; run == 0 || (run < MaxRuns && string.Join(' ', found) != expected); run++)
         {
-            var report = await Chaos.On(topology).Run(workload).CheckAsync(ShortRun.Duration, options);
+            var report = await Chaos.On(topology).Run(workload).CheckAsync(_runDuration, options);
             found.UnionWith(ListAppendChecker.FindAnomalies(report.GetHistory<ListAppendStep[], ListAppendStep[]>()).Intersect(_columns));
         }
 

@@ -3,12 +3,7 @@ using MongoDB.Driver;
 
 namespace Outbox.Tests;
 
-public sealed class ReplicaSet : MongoDbFixture
-{
-    protected override MongoDbSpec Configure(MongoDbSpec spec) => spec with { Members = 3 };
-}
-
-public sealed class RetriedWriteTests(MongoDbServer mongo) : IClassFixture<ReplicaSet>
+public sealed class RetriedWriteTests(MongoDbServer mongo) : IClassFixture<MongoDbFixture>
 {
     [Fact]
     public async Task A_write_whose_response_is_lost_is_retried_and_applied_once()

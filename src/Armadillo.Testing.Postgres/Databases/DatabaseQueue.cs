@@ -265,6 +265,7 @@ internal sealed class DatabaseQueue(
 
     private async Task CreateAsync()
     {
+        var run = superuserClient.ServerRun;
         try
         {
             var reusedDatabase = TakeReusableDatabase();
@@ -298,6 +299,15 @@ internal sealed class DatabaseQueue(
                     _readyDatabases.Enqueue(database);
                 }
 
+                StartPendingWork();
+            }
+        }
+        catch (NpgsqlException) when (run != superuserClient.ServerRun)
+        {
+            // The error is that of a server that has been restarted since.
+            lock (_lock)
+            {
+                _runningCreationCount--;
                 StartPendingWork();
             }
         }

@@ -12,7 +12,7 @@ public class PostgresDatabase : IRecordableResource
     private readonly Lazy<NpgsqlDataSource> _dataSource;
     private readonly Lazy<PostgresDatabase> _owner;
     private readonly int? _pooledPort;
-    private object? _connectedRun;
+    private readonly PoolRenewal _renewal = new();
 
     internal PostgresDatabase(string name, string user, string password, int port, int? pooledPort, Func<string, NpgsqlDataSource>? createDataSource = null)
     {
@@ -99,20 +99,7 @@ public class PostgresDatabase : IRecordableResource
     /// A data source that connects directly to the server, and is disposed with the database. Configure it with
     /// <c>PostgresSpec.ConfigureDataSource</c>.
     /// </summary>
-    public NpgsqlDataSource DataSource
-    {
-        get
-        {
-            var run = GetServerRun();
-            if (Interlocked.Exchange(ref _connectedRun, run) is { } previousRun && !previousRun.Equals(run))
-            {
-                // The restart of the server has ended the pooled connections.
-                _dataSource.Value.ClearPool();
-            }
-
-            return _dataSource.Value;
-        }
-    }
+    public NpgsqlDataSource DataSource => _renewal.Renew(_dataSource.Value, GetServerRun());
 
     /// <summary>
     /// The failure points at the requests to this database alone, also through PgBouncer. Tests that set them still run in parallel. The

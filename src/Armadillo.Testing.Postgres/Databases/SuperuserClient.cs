@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Postgres.Databases;
 internal sealed class SuperuserClient(Instance server, PostgresAccess access) : IAsyncDisposable
 {
     private readonly NpgsqlDataSource _dataSource = access.CreateSuperuserDataSource(access.Names.MaintenanceDatabase);
-    private object? _connectedRun = server.GetLastRun();
+    private readonly PoolRenewal _renewal = new();
 
     public Instance Server => server;
 
@@ -62,17 +62,7 @@ internal sealed class SuperuserClient(Instance server, PostgresAccess access) : 
 
     private NpgsqlCommand CreateCommand(string statement) => GetDataSource().CreateCommand(statement);
 
-    private NpgsqlDataSource GetDataSource()
-    {
-        if (_connectedRun != server.GetLastRun())
-        {
-            // The restart of the server has ended the pooled connections.
-            _connectedRun = server.GetLastRun();
-            _dataSource.ClearPool();
-        }
-
-        return _dataSource;
-    }
+    private NpgsqlDataSource GetDataSource() => _renewal.Renew(_dataSource, ServerRun);
 }
 
 internal static class NpgsqlCommandExtensions

@@ -89,9 +89,13 @@ public sealed record ProcessUsage(long MemoryBytes, TimeSpan ProcessorTime)
 
         try
         {
+            if (HostPlatform.IsLinux)
+            {
+                return MeasureOnLinux(pid, withSockets);
+            }
+
             using var process = Process.GetProcessById(pid);
-            var usage = new ProcessUsage(process.WorkingSet64, process.TotalProcessorTime);
-            return HostPlatform.IsLinux ? usage.ReadDetails(pid, withSockets) : usage with { ThreadCount = process.Threads.Count };
+            return new ProcessUsage(process.WorkingSet64, process.TotalProcessorTime) { ThreadCount = process.Threads.Count };
         }
         catch (Exception e) when (e is ArgumentException or InvalidOperationException or System.ComponentModel.Win32Exception or IOException or UnauthorizedAccessException)
         {
@@ -100,13 +104,19 @@ public sealed record ProcessUsage(long MemoryBytes, TimeSpan ProcessorTime)
         }
     }
 
+    /// <summary>Does without <see cref="Process"/>, which reads a file for each thread.</summary>
     [SupportedOSPlatform("linux")]
-    private ProcessUsage ReadDetails(int pid, bool withSockets)
+    private static ProcessUsage? MeasureOnLinux(int pid, bool withSockets)
     {
         var status = ReadFields(pid, "status"u8);
+        if (!ProcStat.TryRead(pid, out var stat))
+        {
+            return null;
+        }
+
         var disk = ReadFields(pid, "io"u8);
         var descriptorCount = CountDescriptors(pid);
-        return this with
+        return new ProcessUsage(status.GetValueOrDefault("VmRSS") * 1024, stat.OwnProcessorTime)
         {
             PeakMemoryBytes = status.GetValueOrDefault("VmHWM") * 1024,
             PrivateMemoryBytes = status.GetValueOrDefault("RssAnon") * 1024,
@@ -114,7 +124,7 @@ public sealed record ProcessUsage(long MemoryBytes, TimeSpan ProcessorTime)
             DescriptorCount = descriptorCount,
             BytesRead = disk.TryGetValue("read_bytes", out var read) ? read : null,
             BytesWritten = disk.TryGetValue("write_bytes", out var written) ? written : null,
-            Sockets = withSockets && descriptorCount is not null ? TcpTable.CountStates(pid) : Sockets,
+            Sockets = withSockets && descriptorCount is not null ? TcpTable.CountStates(pid) : [],
         };
     }
 
@@ -135,7 +145,8 @@ public sealed record ProcessUsage(long MemoryBytes, TimeSpan ProcessorTime)
     [SupportedOSPlatform("linux")]
     private static Dictionary<string, long> ReadFields(int pid, ReadOnlySpan<byte> fileName)
     {
-        Span<byte> buffer = stackalloc byte[4096];
+        // The status lists all groups of the user before the memory.
+        Span<byte> buffer = stackalloc byte[32 * 1024];
         var length = ProcFile.Read(pid, fileName, buffer);
         var fields = new Dictionary<string, long>(StringComparer.Ordinal);
         foreach (var line in Encoding.ASCII.GetString(buffer[..Math.Max(0, length)]).Split('\n'))

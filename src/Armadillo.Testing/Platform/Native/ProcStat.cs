@@ -16,6 +16,9 @@ internal readonly record struct ProcStat(int Pid, int ParentPid, int Session, ch
     /// <summary>CPU time of the process, and of the children that it has waited for.</summary>
     internal TimeSpan ProcessorTime { get; init; }
 
+    /// <summary>CPU time of the process alone.</summary>
+    internal TimeSpan OwnProcessorTime { get; init; }
+
     internal static bool TryRead(int pid, out ProcStat stat)
     {
         Span<byte> buffer = stackalloc byte[1024];
@@ -56,6 +59,7 @@ internal readonly record struct ProcStat(int Pid, int ParentPid, int Session, ch
         stat = new ProcStat(pid, (int)fields[1], (int)fields[3], state, (int)fields[16], (int)fields[17], fields[19])
         {
             ProcessorTime = TimeSpan.FromMilliseconds((fields[11] + fields[12] + fields[13] + fields[14]) * MillisecondsPerTick),
+            OwnProcessorTime = TimeSpan.FromMilliseconds((fields[11] + fields[12]) * MillisecondsPerTick),
         };
         return true;
     }

@@ -50,6 +50,8 @@ prepare() {
   export DOTNET_TieredPGO=0
   # Mapping compiled code twice slows down every start, and idle threads that spin take the CPUs from those with work.
   export DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+  # With all CPUs busy, collecting garbage in the background only adds work.
+  export DOTNET_gcConcurrent=0
 
   # Wide lines that are older than this commit may stay.
   scripts/check-line-width.sh 28be43793502e3576276863f03003c4d0f030e3b || fail "Wrap these lines."

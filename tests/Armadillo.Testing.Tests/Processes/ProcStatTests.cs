@@ -14,7 +14,12 @@ public sealed class ProcStatTests
     {
         var line = $"42 ({name}) T 7 8 9 0 -1 4194560 1 2 3 4 5 6 7 8 20 5 1 0 123456 999 1";
         Assert.True(ProcStat.TryParse(Encoding.ASCII.GetBytes(line), 42, out var stat));
-        Assert.Equal(new ProcStat(42, 7, 9, 'T', 5, 1, 123456) { ProcessorTime = TimeSpan.FromMilliseconds(260) }, stat);
+        var expected = new ProcStat(42, 7, 9, 'T', 5, 1, 123456)
+        {
+            ProcessorTime = TimeSpan.FromMilliseconds(260),
+            OwnProcessorTime = TimeSpan.FromMilliseconds(110),
+        };
+        Assert.Equal(expected, stat);
         Assert.True(stat.IsAlive);
     }
 

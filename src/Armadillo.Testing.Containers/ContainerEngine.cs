@@ -43,7 +43,7 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
         (await ConnectAsync().ConfigureAwait(false)).HasNetworkOfThisMachine && _guard is not null;
 
     /// <inheritdoc/>
-    public async Task<IContainerLauncher> CreateLauncherAsync(string topology, StandbyContainers? running = null)
+    public async Task<IContainerLauncher> CreateLauncherAsync(string topology, WarmContainers? running = null)
     {
         var connection = await ConnectAsync().ConfigureAwait(false);
         if (HostPlatform.IsLinux && running is not null && _guard is { } guard)
@@ -102,7 +102,7 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
                     _shellGuardian?.StopGuarding();
                     if (HostPlatform.IsLinux && _guard is { } guard)
                     {
-                        await guard.ReleaseAsync(connection.HasStandbyContainers ? connection.ConnectionLabel : null).ConfigureAwait(false);
+                        await guard.ReleaseAsync(connection.HasWarmContainers ? connection.ConnectionLabel : null).ConfigureAwait(false);
                     }
                 }
 

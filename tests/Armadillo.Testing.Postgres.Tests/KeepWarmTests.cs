@@ -22,7 +22,7 @@ public sealed class KeepWarmTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        foreach (var entry in StandbyEntry.List().Where(entry => entry.Name == WarmDatabase.Name))
+        foreach (var entry in WarmEntry.List().Where(entry => entry.Name == WarmDatabase.Name))
         {
             entry.End();
             await entry.WaitUntilEndedAsync();

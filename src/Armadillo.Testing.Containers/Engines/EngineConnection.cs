@@ -31,7 +31,7 @@ internal sealed class EngineConnection(
     internal bool HasUndeletedResources { get; set; }
 
     /// <summary>Whether containers wait for the next test host.</summary>
-    internal bool HasStandbyContainers { get; set; }
+    internal bool HasWarmContainers { get; set; }
 
     /// <summary>The host name or address at which published ports can be reached from here.</summary>
     internal string PublishedHost { get; } = hostAccess?.Host ?? GetHost(address.Endpoint, IsDesktop(version, information));

@@ -24,7 +24,7 @@ namespace Armadillo.Testing.Containers.Launch;
 /// <param name="topology">Name of the topology.</param>
 /// <param name="time">Clock for exit times and waits.</param>
 /// <param name="running">Containers that run already. The first launches of their instances hand them out. Default: none.</param>
-internal sealed class ContainerLauncher(EngineConnection connection, string topology, TimeProvider time, StandbyContainers? running = null)
+internal sealed class ContainerLauncher(EngineConnection connection, string topology, TimeProvider time, WarmContainers? running = null)
     : IContainerLauncher
 {
     /// <summary>Limit for engine requests that the start cannot cancel. Otherwise an engine that hangs would block the test run forever.</summary>
@@ -184,9 +184,9 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
     }
 
     /// <inheritdoc/>
-    public StandbyContainers Detach()
+    public WarmContainers Detach()
     {
-        connection.HasStandbyContainers = true;
+        connection.HasWarmContainers = true;
         foreach (var process in _processes)
         {
             process.Detach();

@@ -13,7 +13,7 @@ namespace Armadillo.Testing.Containers.Launch;
 /// <param name="connection">The engine.</param>
 /// <param name="topology">Name of the topology.</param>
 /// <param name="running">Containers that run already. Default: none.</param>
-internal sealed class CreatedContainers(EngineConnection connection, string topology, StandbyContainers? running = null)
+internal sealed class CreatedContainers(EngineConnection connection, string topology, WarmContainers? running = null)
 {
     /// <summary>Not keyed by name: a removed instance may be replaced by another one with the same name.</summary>
     private readonly ConcurrentDictionary<object, CreatedContainer> _containers = new(ReferenceEqualityComparer.Instance);
@@ -195,7 +195,7 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
     }
 
     /// <summary>Describes them for the next test host.</summary>
-    internal StandbyContainers Describe() =>
+    internal WarmContainers Describe() =>
         Shared.Describe(_containers.Values.ToDictionary(container => container.Launch.Name, container => container.Id));
 
     /// <summary>Deletes them.</summary>

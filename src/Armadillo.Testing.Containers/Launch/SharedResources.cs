@@ -11,7 +11,7 @@ namespace Armadillo.Testing.Containers.Launch;
 /// <param name="connection">The engine.</param>
 /// <param name="topology">Name of the topology.</param>
 /// <param name="running">Containers that run already, with what they share. Default: none.</param>
-internal sealed class SharedResources(EngineConnection connection, string topology, StandbyContainers? running = null) : IAsyncDisposable
+internal sealed class SharedResources(EngineConnection connection, string topology, WarmContainers? running = null) : IAsyncDisposable
 {
     private readonly string _name = running?.ResourceName ?? ContainerParameters.CreateName(topology);
     private readonly ConcurrentDictionary<string, Lazy<Task>> _volumes =
@@ -23,7 +23,7 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
     private Task<string>? _networkContainer;
 
     /// <summary>Describes containers that use this, for the next test host.</summary>
-    internal StandbyContainers Describe(IReadOnlyDictionary<string, string> ids) =>
+    internal WarmContainers Describe(IReadOnlyDictionary<string, string> ids) =>
         new(connection.ConnectionLabel, ids, _name, _network is { IsCompletedSuccessfully: true }, [.. _volumes.Keys]);
 
     /// <param name="addresses">The addresses of the network, which all containers of the topology name alike. Default: the engine chooses them.</param>

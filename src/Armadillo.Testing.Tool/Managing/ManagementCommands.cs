@@ -40,7 +40,7 @@ internal static class ManagementCommands
                 }
             }
 
-            if (!StandbyTopologies.Print() && pages.Count == 0)
+            if (!WarmTopologies.Print() && pages.Count == 0)
             {
                 Console.WriteLine("Nothing is running. To see what you can start: armadillo up --help");
             }
@@ -133,7 +133,7 @@ internal static class ManagementCommands
         var command = new Command("stop", "Stops a topology, or one of its servers.") { server, topology };
         command.SetAction(async (parseResult, cancellationToken) =>
         {
-            if (parseResult.GetValue(server) is null && !RunningTopologies.Exists(parseResult.GetValue(topology)) && await StandbyTopologies.StopAsync(parseResult.GetValue(topology), cancellationToken))
+            if (parseResult.GetValue(server) is null && !RunningTopologies.Exists(parseResult.GetValue(topology)) && await WarmTopologies.StopAsync(parseResult.GetValue(topology), cancellationToken))
             {
                 Console.WriteLine("Stopped the servers that were kept for reuse.");
                 return;

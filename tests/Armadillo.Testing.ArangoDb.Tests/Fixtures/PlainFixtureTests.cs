@@ -181,7 +181,7 @@ public sealed class PlainFixtureTests
         }
         finally
         {
-            foreach (var entry in StandbyEntry.List().Where(entry => entry.Fixture == typeof(WarmCluster).FullName).ToList())
+            foreach (var entry in WarmEntry.List().Where(entry => entry.Fixture == typeof(WarmCluster).FullName).ToList())
             {
                 entry.End();
                 await entry.WaitUntilEndedAsync();

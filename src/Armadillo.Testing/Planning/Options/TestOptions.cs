@@ -149,7 +149,7 @@ public sealed class TestOptions
 
     /// <summary>
     /// How long fresh servers are kept running for reuse by the next run of the same tests, at most one day. The next run uses them unless
-    /// its spec, executables or environment have changed. Server reuse is off in CI. By default, no servers are kept.
+    /// its spec, executables or environment have changed. It has no effect in CI. By default, no servers are kept.
     /// </summary>
     /// <remarks>
     /// <list type="bullet">

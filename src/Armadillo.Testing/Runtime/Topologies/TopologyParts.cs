@@ -267,7 +267,7 @@ internal sealed class TopologyContainers(string topology, IServiceProvider servi
 
     /// <summary>Lets go of the containers, which keep running.</summary>
     /// <returns>What another process needs to take them over; null when there are none.</returns>
-    public StandbyContainers? Detach() => _launcher?.Detach();
+    public WarmContainers? Detach() => _launcher?.Detach();
 
     /// <summary>Deletes the containers.</summary>
     public ValueTask DisposeAsync() => _launcher?.DisposeAsync() ?? ValueTask.CompletedTask;

@@ -19,8 +19,8 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 {
     private static long _count;
     /// <summary>What the next run will use; null unless the option KeepWarm asks for it.</summary>
-    private readonly Lazy<StandbyTopology?> _standby = new(() => services.GetRequiredService<IOptions<TestOptions>>().Value is { KeepWarm: { Ticks: > 0 } duration, IsCi: false }
-        ? StandbyTopology.Create(fixture, spec, duration, services, ConsoleLine.Write)
+    private readonly Lazy<WarmTopology?> _warmTopology = new(() => services.GetRequiredService<IOptions<TestOptions>>().Value is { KeepWarm: { Ticks: > 0 } duration, IsCi: false }
+        ? WarmTopology.Create(fixture, spec, duration, services, ConsoleLine.Write)
         : null);
 
     /// <summary>Problems of topologies that were replaced. The end of the fixture reports them.</summary>
@@ -309,10 +309,10 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         }
 
         // Not earlier, because people wait for the first test.
-        if (TestCount > 0 && !IsDisposed && !_isCopy && _standby.Value is { } standby
+        if (TestCount > 0 && !IsDisposed && !_isCopy && _warmTopology.Value is { } warmTopology
             && AvailableMemory.Read() >= RequiredMemory)
         {
-            standby.StartForNextRun();
+            warmTopology.StartForNextRun();
         }
     }
 
@@ -376,7 +376,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         try
         {
             stop = await StopAsync().ConfigureAwait(false);
-            await (_standby.Value?.HandOverAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+            await (_warmTopology.Value?.HandOverAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         }
         finally
         {
@@ -398,7 +398,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         using var permit = admission is null ? null : await admission.AdmitAsync(this, cancellationToken).ConfigureAwait(false);
         try
         {
-            Topology = await (_standby.Value?.TakeOverAsync(topologySpec, reports.OnStarting, cancellationToken) ?? Task.FromResult<Topology?>(null)).ConfigureAwait(false)
+            Topology = await (_warmTopology.Value?.TakeOverAsync(topologySpec, reports.OnStarting, cancellationToken) ?? Task.FromResult<Topology?>(null)).ConfigureAwait(false)
                 ?? await services.GetRequiredService<ITopologyStarter>().StartAsync(topologySpec, reports.OnStarting, cancellationToken).ConfigureAwait(false);
             OnStarted?.Invoke(Topology);
         }

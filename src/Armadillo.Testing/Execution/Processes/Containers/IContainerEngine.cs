@@ -28,7 +28,7 @@ internal interface IContainerEngine
     /// <param name="topology">Name of the topology.</param>
     /// <param name="running">Containers that another process has left running. The launcher hands them out. Default: none.</param>
     /// <exception cref="ProcessLaunchException">The engine cannot be reached.</exception>
-    Task<IContainerLauncher> CreateLauncherAsync(string topology, StandbyContainers? running = null);
+    Task<IContainerLauncher> CreateLauncherAsync(string topology, WarmContainers? running = null);
 }
 
 /// <summary>The machine on which an engine runs its containers.</summary>
@@ -41,7 +41,7 @@ internal sealed record EngineMachine(Uri Address, long? Memory, bool HasHostNetw
 internal interface IContainerLauncher : IProcessLauncher
 {
     /// <summary>Lets go of the containers, which keep running until their guardian ends.</summary>
-    StandbyContainers Detach();
+    WarmContainers Detach();
 }
 
 /// <summary>Containers that their guardian keeps for the next host.</summary>
@@ -50,7 +50,7 @@ internal interface IContainerLauncher : IProcessLauncher
 /// <param name="ResourceName">How the names of their network and volumes begin.</param>
 /// <param name="HasNetwork">Whether they have a network of their own.</param>
 /// <param name="Volumes">The names of their volumes in the spec.</param>
-internal sealed record StandbyContainers(
+internal sealed record WarmContainers(
     string Label, IReadOnlyDictionary<string, string> Ids, string ResourceName, bool HasNetwork, IReadOnlyCollection<string> Volumes);
 
 /// <summary>Finds the package that runs containers, so that a spec with an image is all that a test project needs.</summary>

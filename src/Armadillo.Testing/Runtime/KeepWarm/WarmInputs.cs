@@ -4,7 +4,7 @@ using Armadillo.Testing.Identity;
 namespace Armadillo.Testing.Standby;
 
 /// <summary>Chooses what must be the same for a later run to reuse servers: the spec, and the plan that was made from it.</summary>
-internal static class StandbyInputs
+internal static class WarmInputs
 {
     /// <summary>
     /// How the variables begin that shells, terminals, editors and build tools set, each run other ones, and that no server needs.
@@ -23,7 +23,7 @@ internal static class StandbyInputs
     {
         var fingerprint = Fingerprint.OfSpec(spec.GetType().Name, spec);
         var stored = new StoredFingerprint();
-        stored.AddCode(typeof(StandbyInputs));
+        stored.AddCode(typeof(WarmInputs));
         stored.Add(fingerprint, MayNameFiles);
         foreach (var file in fingerprint.Parts.Select(part => part.Value).OfType<ITopologySpec>().SelectMany(part => part.FindInputFiles()))
         {

@@ -18,7 +18,7 @@ namespace Armadillo.Testing.Standby;
 /// <param name="launcher">Starts the processes.</param>
 /// <param name="writeLine">Shows why something was not possible.</param>
 [SupportedOSPlatform("linux")]
-internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, TimeSpan duration, StandbyServices services, LinuxProcessLauncher launcher, Action<string> writeLine) : StandbyTopology
+internal sealed class LinuxWarmTopology(Type fixture, ITopologySpec source, TimeSpan duration, WarmServices services, LinuxProcessLauncher launcher, Action<string> writeLine) : WarmTopology
 {
     private readonly Lock _lock = new();
     private Task<Started?>? _start;
@@ -28,7 +28,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
     /// <inheritdoc/>
     public override async Task<Topology?> TakeOverAsync(TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken)
     {
-        var entries = StandbyEntry.List().Where(entry => entry.Project == AppContext.BaseDirectory && entry.Name == spec.Name).ToList();
+        var entries = WarmEntry.List().Where(entry => entry.Project == AppContext.BaseDirectory && entry.Name == spec.Name).ToList();
         if (entries.Count == 0 || FindObstacle(spec) is not null)
         {
             return null;
@@ -37,7 +37,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
         IReadOnlyDictionary<string, string> fingerprint;
         try
         {
-            fingerprint = StandbyInputs.Describe(source);
+            fingerprint = WarmInputs.Describe(source);
         }
         catch (Exception e) when (e is NotSupportedException or IOException or UnauthorizedAccessException or SpecException)
         {
@@ -110,7 +110,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             return;
         }
 
-        var entry = new StandbyEntry
+        var entry = new WarmEntry
         {
             Name = topology.Name,
             ServerDescription = topology.ServerDescription,
@@ -123,7 +123,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             Servers = [.. topology.Instances.Except(completed)
                 .Select(instance => (instance.Name, Process: instance.Parts.Run?.Process as LinuxServerProcess))
                 .Where(server => server.Process is not null)
-                    .Select(server => new StandbyServer(server.Name, server.Process!.Id, server.Process.Identity, server.Process.Marker))],
+                    .Select(server => new WarmServer(server.Name, server.Process!.Id, server.Process.Identity, server.Process.Marker))],
             Ports = topology.Instances.ToDictionary(instance => instance.Name, instance => instance.Plan.Allocation.Ports),
             LinkPorts = topology.Instances.Select(instance => instance.Plan.Allocation).Where(server => server.HasClientLink)
                 .ToDictionary(server => server.Name, server => server.ClientPort),
@@ -131,7 +131,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             Plan = started.Plan,
         };
 
-        StandbyEntry.CreateDirectory();
+        WarmEntry.CreateDirectory();
         await topology.DetachAsync().ConfigureAwait(false);
         entry = entry with { Containers = topology.Parts.Containers.Detach() };
         try
@@ -173,7 +173,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             }
 
             // Before the start, because files may be edited while the tests run.
-            var fingerprint = StandbyInputs.Describe(source);
+            var fingerprint = WarmInputs.Describe(source);
             var topology = await services.Starter.StartAsync(spec).ConfigureAwait(false);
             return new Started(topology, fingerprint, await DescribeAsync(topology.Plan).ConfigureAwait(false));
         }
@@ -184,15 +184,15 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
         }
     }
 
-    private async Task<Topology?> ContinueAsync(StandbyEntry entry, TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken)
+    private async Task<Topology?> ContinueAsync(WarmEntry entry, TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken)
     {
-        StandbyLauncher? servers = null;
+        WarmLauncher? servers = null;
         IContainerLauncher? containers = null;
         Workspace? workspace = null;
         TopologyPlan? plan = null;
         try
         {
-            servers = await StandbyLauncher.TakeOverAsync(
+            servers = await WarmLauncher.TakeOverAsync(
                 entry.Path + ".sock", entry.Servers, entry.CompletedServers, launcher, services.Time).ConfigureAwait(false);
             if (entry.Containers is { } running)
             {
@@ -246,7 +246,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
     /// <summary>Describes a plan with its images, because a name can mean another one now.</summary>
     private async Task<IReadOnlyDictionary<string, string>> DescribeAsync(TopologyPlan plan)
     {
-        var parts = new Dictionary<string, string>(StandbyInputs.Describe(plan));
+        var parts = new Dictionary<string, string>(WarmInputs.Describe(plan));
         foreach (var instance in plan.Instances.Where(instance => instance.Container is not null))
         {
             var image = instance.Container!.Spec.Image;
@@ -275,11 +275,11 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
     private void WriteProblem(string topology, Exception exception) =>
         writeLine($"[{topology}] Tests:KeepWarm has no effect: {exception.GetFirstLine()}");
 
-    private void WriteReason(TopologySpec spec, string reason) => writeLine($"[{spec.Name}] server reuse is skipped: {reason}");
+    private void WriteReason(TopologySpec spec, string reason) => writeLine($"[{spec.Name}] Tests:KeepWarm is skipped: {reason}");
 
     /// <summary>The topology with what its spec and plan were at the start.</summary>
     private sealed record Started(Topology Topology, IReadOnlyDictionary<string, string> Spec, IReadOnlyDictionary<string, string> Plan);
 }
 
-/// <summary>What a <see cref="StandbyTopology"/> needs from the service container of its fixture.</summary>
-internal sealed record StandbyServices(TopologyStarter Starter, TopologyPlanner Planner, TopologyServices Topologies, WorkspaceRoot Workspaces, TimeProvider Time);
+/// <summary>What a <see cref="WarmTopology"/> needs from the service container of its fixture.</summary>
+internal sealed record WarmServices(TopologyStarter Starter, TopologyPlanner Planner, TopologyServices Topologies, WorkspaceRoot Workspaces, TimeProvider Time);

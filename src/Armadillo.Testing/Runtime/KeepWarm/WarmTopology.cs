@@ -10,7 +10,7 @@ namespace Armadillo.Testing.Standby;
 /// The topology that the next run of the tests will use. It is started while the tests of this run use theirs, no test ever uses it, and at the end its servers keep
 /// running. The next run takes them over when its spec, programs and environment are the same.
 /// </summary>
-internal abstract class StandbyTopology
+internal abstract class WarmTopology
 {
     /// <summary>Returns null when it is not possible here.</summary>
     /// <param name="fixture">The fixture whose servers wait.</param>
@@ -18,7 +18,7 @@ internal abstract class StandbyTopology
     /// <param name="duration">How long the servers wait.</param>
     /// <param name="provider">The service container of the fixture.</param>
     /// <param name="writeLine">Shows why something is not possible.</param>
-    public static StandbyTopology? Create(Type fixture, ITopologySpec spec, TimeSpan duration, IServiceProvider provider, Action<string> writeLine)
+    public static WarmTopology? Create(Type fixture, ITopologySpec spec, TimeSpan duration, IServiceProvider provider, Action<string> writeLine)
     {
         if (!HostPlatform.IsLinux || provider.GetRequiredService<IProcessLauncher>() is not LinuxProcessLauncher launcher)
         {
@@ -26,13 +26,13 @@ internal abstract class StandbyTopology
             return null;
         }
 
-        var services = new StandbyServices(
+        var services = new WarmServices(
             (TopologyStarter)provider.GetRequiredService<ITopologyStarter>(),
             provider.GetRequiredService<TopologyPlanner>(),
             provider.GetRequiredService<TopologyServices>(),
             provider.GetRequiredService<WorkspaceRoot>(),
             provider.GetRequiredService<TimeProvider>());
-        return new LinuxStandbyTopology(fixture, spec, duration, services, launcher, writeLine);
+        return new LinuxWarmTopology(fixture, spec, duration, services, launcher, writeLine);
     }
 
     /// <summary>Continues with the servers that the last run has left.</summary>

@@ -8,8 +8,9 @@ using Armadillo.Testing.Workspaces;
 namespace Armadillo.Testing.Standby;
 
 /// <summary>An entry in the user's list of topologies that wait for the next run of their tests.</summary>
-internal sealed record StandbyEntry
+internal sealed record WarmEntry
 {
+    /// <summary>Released versions store their entries under this name.</summary>
     private const string Folder = "standby";
 
     /// <summary>Path of the guardian's socket and of this entry, without extension.</summary>
@@ -35,14 +36,14 @@ internal sealed record StandbyEntry
     public required DateTimeOffset Until { get; init; }
 
     /// <summary>Those that are processes of the guardian.</summary>
-    public required IReadOnlyList<StandbyServer> Servers { get; init; }
+    public required IReadOnlyList<WarmServer> Servers { get; init; }
 
     /// <summary>The names of those that have done their work and ended.</summary>
     /// <remarks>Entries of release 28be4379 lack it, and the generated JSON reader then assigns null.</remarks>
     public IReadOnlyCollection<string> CompletedServers { get; init => field = value ?? []; } = [];
 
     /// <summary>Those in containers; null when there are none.</summary>
-    public StandbyContainers? Containers { get; init; }
+    public WarmContainers? Containers { get; init; }
 
     /// <summary>The ports of each server.</summary>
     public required IReadOnlyDictionary<string, IReadOnlyList<KeyValuePair<string, int>>> Ports { get; init; }
@@ -57,9 +58,9 @@ internal sealed record StandbyEntry
     public required IReadOnlyDictionary<string, string> Plan { get; init; }
 
     /// <summary>The topologies that wait, in any order.</summary>
-    public static IReadOnlyList<StandbyEntry> List()
+    public static IReadOnlyList<WarmEntry> List()
     {
-        var entries = new List<StandbyEntry>();
+        var entries = new List<WarmEntry>();
         var directory = System.IO.Path.Combine(UserDirectory.Path, Folder);
         if (System.IO.Directory.Exists(directory))
         {
@@ -68,7 +69,7 @@ internal sealed record StandbyEntry
                 try
                 {
                     var entry = JsonSerializer.Deserialize(
-                        File.ReadAllText(file), StandbyJson.Default.StandbyEntry)! with
+                        File.ReadAllText(file), WarmJson.Default.WarmEntry)! with
                     { Path = file[..^".json".Length] };
                     if (ProcessTable.IsRunning(entry.Guardian.Pid, entry.Guardian.StartTicks))
                     {
@@ -99,7 +100,7 @@ internal sealed record StandbyEntry
     public void Write()
     {
         // Renamed, so that nobody reads half of it.
-        File.WriteAllText(Path + ".new", JsonSerializer.Serialize(this, StandbyJson.Default.StandbyEntry));
+        File.WriteAllText(Path + ".new", JsonSerializer.Serialize(this, WarmJson.Default.WarmEntry));
         File.Move(Path + ".new", Path + ".json");
     }
 
@@ -147,5 +148,5 @@ internal sealed record StandbyEntry
     }
 }
 
-[JsonSerializable(typeof(StandbyEntry))]
-internal sealed partial class StandbyJson : JsonSerializerContext;
+[JsonSerializable(typeof(WarmEntry))]
+internal sealed partial class WarmJson : JsonSerializerContext;

@@ -3,7 +3,7 @@ using Armadillo.Testing.Standby;
 
 namespace Armadillo.Testing.Tests.Standby;
 
-public sealed class StandbyInputsTests : IDisposable
+public sealed class WarmInputsTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-fingerprint-").FullName;
 
@@ -25,13 +25,13 @@ public sealed class StandbyInputsTests : IDisposable
     {
         var file = Path.Combine(_directory, "schema.sql");
         File.WriteAllText(file, "SELECT 1");
-        var before = StandbyInputs.Describe(CreateSpec() with { File = file });
-        var directoryBefore = StandbyInputs.Describe(CreateSpec() with { File = _directory });
+        var before = WarmInputs.Describe(CreateSpec() with { File = file });
+        var directoryBefore = WarmInputs.Describe(CreateSpec() with { File = _directory });
 
         File.WriteAllText(file, "SELECT 22");
 
-        var after = StandbyInputs.Describe(CreateSpec() with { File = file });
-        var directoryAfter = StandbyInputs.Describe(CreateSpec() with { File = _directory });
+        var after = WarmInputs.Describe(CreateSpec() with { File = file });
+        var directoryAfter = WarmInputs.Describe(CreateSpec() with { File = _directory });
         Assert.Equal($"the file {file}", StoredFingerprint.FindDifference(before, after));
         Assert.Equal($"the directory {_directory}", StoredFingerprint.FindDifference(directoryBefore, directoryAfter));
     }
@@ -42,7 +42,7 @@ public sealed class StandbyInputsTests : IDisposable
         var file = Path.Combine(_directory, "server.conf");
         File.WriteAllText(file, "a");
 
-        var parts = StandbyInputs.Describe(CreateSpec() with { File = $"--config={file}" });
+        var parts = WarmInputs.Describe(CreateSpec() with { File = $"--config={file}" });
 
         Assert.Contains($"the file {file}", parts.Keys);
         Assert.Contains($"the file {Path.Combine(AppContext.BaseDirectory, "Polly.Core.dll")}", parts.Keys);
@@ -53,13 +53,13 @@ public sealed class StandbyInputsTests : IDisposable
     {
         using var stream = new MemoryStream();
 
-        var error = Assert.Throws<NotSupportedException>(() => StandbyInputs.Describe(CreateSpec() with { Other = stream }));
+        var error = Assert.Throws<NotSupportedException>(() => WarmInputs.Describe(CreateSpec() with { Other = stream }));
 
         Assert.Equal("Spec.Other is a MemoryStream, whose content cannot be compared with that of a later run", error.Message);
     }
 
     private static string? FindDifference(Spec one, Spec other) =>
-        StoredFingerprint.FindDifference(StandbyInputs.Describe(one), StandbyInputs.Describe(other));
+        StoredFingerprint.FindDifference(WarmInputs.Describe(one), WarmInputs.Describe(other));
 
     private static Spec CreateSpec(int captured = 1)
     {

@@ -11,7 +11,7 @@ namespace Armadillo.Testing.Processes;
 /// <param name="Id">Its number at the guardian.</param>
 /// <param name="Process">The process.</param>
 /// <param name="Marker">What the environment of all its descendants contains.</param>
-internal sealed record StandbyServer(string Name, int Id, ProcessIdentity Process, string Marker);
+internal sealed record WarmServer(string Name, int Id, ProcessIdentity Process, string Marker);
 
 /// <summary>Launches servers by handing out those that another process has left running. Launches everything else, and each of them a second time, as usual.</summary>
 /// <remarks>
@@ -20,7 +20,7 @@ internal sealed record StandbyServer(string Name, int Id, ProcessIdentity Proces
 /// also the same, this launcher hands out the processes, and the start proceeds without preparations and seeds.
 /// </remarks>
 [SupportedOSPlatform("linux")]
-internal sealed class StandbyLauncher : IProcessLauncher
+internal sealed class WarmLauncher : IProcessLauncher
 {
     private static readonly TimeSpan _connectionTimeout = TimeSpan.FromSeconds(5);
     private readonly ConcurrentDictionary<string, IServerProcess> _servers = new(StringComparer.Ordinal);
@@ -28,7 +28,7 @@ internal sealed class StandbyLauncher : IProcessLauncher
     private readonly IProcessLauncher _next;
     private readonly Task _exitHandling;
 
-    private StandbyLauncher(GuardianConnection connection, GuardedProcesses processes, string? marker, IProcessLauncher next)
+    private WarmLauncher(GuardianConnection connection, GuardedProcesses processes, string? marker, IProcessLauncher next)
     {
         _connection = connection;
         _next = next;
@@ -42,8 +42,8 @@ internal sealed class StandbyLauncher : IProcessLauncher
     /// <param name="next">Launches everything else.</param>
     /// <param name="time">Clock for exit times.</param>
     /// <exception cref="ProcessLaunchException">The guardian has ended, or one of its servers.</exception>
-    public static async Task<StandbyLauncher> TakeOverAsync(
-        string path, IReadOnlyList<StandbyServer> servers, IReadOnlyCollection<string> completed, IProcessLauncher next, TimeProvider time)
+    public static async Task<WarmLauncher> TakeOverAsync(
+        string path, IReadOnlyList<WarmServer> servers, IReadOnlyCollection<string> completed, IProcessLauncher next, TimeProvider time)
     {
         var processes = new GuardedProcesses(time);
         var guarded = servers.ToDictionary(server => server, server => processes.Add(server.Id));
@@ -60,7 +60,7 @@ internal sealed class StandbyLauncher : IProcessLauncher
             throw new ProcessLaunchException("one of the reused servers has ended", e);
         }
 
-        var launcher = new StandbyLauncher(
+        var launcher = new WarmLauncher(
             connection, processes, servers.Count > 0 ? InstanceMarker.GetLauncherPrefix(servers[0].Marker) : null, next);
         try
         {

@@ -10,11 +10,11 @@ namespace Armadillo.Testing.Tests.Standby;
 
 [SupportedOSPlatform("linux")]
 [Slow]
-public sealed class StandbyTopologyTests : IAsyncLifetime
+public sealed class WarmTopologyTests : IAsyncLifetime
 {
     private readonly string _root = Directory.CreateTempSubdirectory("armadillo-standby-").FullName;
 
-    private IEnumerable<StandbyEntry> Entries => StandbyEntry.List().Where(entry => entry.Directory.StartsWith(_root, StringComparison.Ordinal));
+    private IEnumerable<WarmEntry> Entries => WarmEntry.List().Where(entry => entry.Directory.StartsWith(_root, StringComparison.Ordinal));
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -159,11 +159,11 @@ public sealed class StandbyTopologyTests : IAsyncLifetime
         return result;
     }
 
-    private static async Task WaitUntilEndedAsync(StandbyEntry entry)
+    private static async Task WaitUntilEndedAsync(WarmEntry entry)
     {
         await entry.WaitUntilEndedAsync();
         Assert.DoesNotContain(entry.Servers, server => ProcStat.IsRunning(server.Process.Pid, server.Process.StartTicks));
         Assert.False(Directory.Exists(entry.Directory));
-        Assert.DoesNotContain(StandbyEntry.List(), other => other.Directory == entry.Directory);
+        Assert.DoesNotContain(WarmEntry.List(), other => other.Directory == entry.Directory);
     }
 }

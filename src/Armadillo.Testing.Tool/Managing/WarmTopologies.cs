@@ -4,13 +4,13 @@ using Armadillo.Testing.Standby;
 namespace Armadillo.Testing.Tool.Managing;
 
 /// <summary>The topologies that wait for the next run of their tests (Tests:KeepWarm).</summary>
-internal static class StandbyTopologies
+internal static class WarmTopologies
 {
     /// <summary>Prints them with their servers.</summary>
     /// <returns>Whether there was one.</returns>
     public static bool Print()
     {
-        var entries = StandbyEntry.List();
+        var entries = WarmEntry.List();
         foreach (var entry in entries)
         {
             Console.WriteLine($"{entry.Name}: {entry.ServerDescription}, waits until {entry.Until.ToLocalTime():HH:mm:ss} for the next run of the tests in {entry.Project}, pid {entry.Guardian.Pid}");
@@ -31,7 +31,7 @@ internal static class StandbyTopologies
     /// <returns>Whether there was one.</returns>
     public static async Task<bool> StopAsync(string? name, CancellationToken cancellationToken)
     {
-        var entries = StandbyEntry.List().Where(entry => name is null || entry.Name == name || entry.Guardian.Pid.ToString(CultureInfo.InvariantCulture) == name).ToList();
+        var entries = WarmEntry.List().Where(entry => name is null || entry.Name == name || entry.Guardian.Pid.ToString(CultureInfo.InvariantCulture) == name).ToList();
         entries.ForEach(entry => entry.End());
         await Task.WhenAll(entries.Select(entry => entry.WaitUntilEndedAsync(cancellationToken)));
         return entries.Count > 0;

@@ -7,10 +7,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Containers.Tests;
 
 /// <summary>Runs one after the other, as a developer starts them, without a test framework.</summary>
-public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
+public sealed class WarmContainersTests : ContainerTest, IAsyncLifetime
 {
-    private IEnumerable<StandbyEntry> Entries =>
-        StandbyEntry.List().Where(entry => entry.Directory.StartsWith(Root, StringComparison.Ordinal));
+    private IEnumerable<WarmEntry> Entries =>
+        WarmEntry.List().Where(entry => entry.Directory.StartsWith(Root, StringComparison.Ordinal));
 
     public new async Task DisposeAsync()
     {
@@ -91,7 +91,7 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         var spec = new ServerSpec
         {
             Name = "changed",
-            Container = new ContainerSpec("standby-image:1"),
+            Container = new ContainerSpec("warm-image:1"),
             Program = "sh",
             Arguments = ["-c", "exec sleep 1000"],
         };
@@ -109,7 +109,7 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         Assert.False(await RunAsync(spec, (_, _) => Task.CompletedTask));
 
         Task TagAsync(string image) =>
-            client.Images.TagImageAsync(image, new ImageTagParameters { RepositoryName = "standby-image", Tag = "1" });
+            client.Images.TagImageAsync(image, new ImageTagParameters { RepositoryName = "warm-image", Tag = "1" });
     }
 
     [Fact]

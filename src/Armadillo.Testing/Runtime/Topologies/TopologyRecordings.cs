@@ -18,8 +18,8 @@ internal sealed class TopologyRecordings(Topology topology) : IRecordingHost
         var scope = CreateScope(links, servers, database);
         var services = topology.Parts.Services.Provider;
         var tests = services.GetRequiredService<IOptions<TestOptions>>().Value;
-        var settings = new RecordingSettings(options ?? new RecordingOptions(), tests.DetailedRecordings, tests.StrictRecordings);
-        using var recorder = new ActionRecorder(links, scope, settings);
+        options = (options ?? new RecordingOptions()).WithSettings(tests.DetailedRecordings, tests.StrictRecordings);
+        using var recorder = new ActionRecorder(links, scope, options);
         await recorder.RunAsync(action, [.. topology.Activity.Hosts]).ConfigureAwait(false);
         if (FindBypass(links, scope) is { } bypass)
         {

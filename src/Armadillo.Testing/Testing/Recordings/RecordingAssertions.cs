@@ -45,29 +45,29 @@ public static class RecordingAssertions
     public static void AssertNothingLeftOpen(this RequestRecording recording)
     {
         ArgumentNullException.ThrowIfNull(recording);
-        var content = recording.Content;
-        if (content.Context.OpenRequests is null)
+        var parsed = recording.Parsed;
+        if (parsed.RecordedAction.OpenRequests is null)
         {
             throw new InvalidOperationException("The hits of a failure point do not show what is left open. Use RecordRequestsAsync.");
         }
 
         recording.CheckDoubts();
-        if (content.Context.OpenRequests.Count > 0)
+        if (parsed.RecordedAction.OpenRequests.Count > 0)
         {
             throw new RequestAssertionException(
-                recording.Describe("The action has left a transaction open:", content.OpenEntries, requests: null));
+                recording.Describe("The action has left a transaction open:", parsed.OpenEntries, requests: null));
         }
 
-        if (content.Context.LeakedConnections.Count is > 0 and var count)
+        if (parsed.RecordedAction.LeakedConnections.Count is > 0 and var count)
         {
             var heading = string.Create(
                 CultureInfo.InvariantCulture, $"The action has not returned {count} of its connections to the pool.");
-            throw new RequestAssertionException(recording.Describe(heading, content.Entries, requests: null));
+            throw new RequestAssertionException(recording.Describe(heading, parsed.Entries, requests: null));
         }
 
-        if (content.Context.LeakedConnections.Doubt is { } doubt)
+        if (parsed.RecordedAction.LeakedConnections.Doubt is { } doubt)
         {
-            content.Context.Warnings.AddOncePerRun($"AssertNothingLeftOpen could not check for leaked connections, because {doubt}");
+            parsed.RecordedAction.Warnings.AddOncePerRun($"AssertNothingLeftOpen could not check for leaked connections, because {doubt}");
         }
     }
 }

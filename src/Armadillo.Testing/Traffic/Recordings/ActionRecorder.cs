@@ -20,7 +20,7 @@ internal sealed class ActionRecorder : IDisposable
     private static readonly TimeSpan _workerInterval = TimeSpan.FromMilliseconds(2);
 
     private readonly TopologyLinks _links;
-    private readonly RecordingSettings _settings;
+    private readonly RecordingOptions _options;
     private readonly WatchedAction _action = new();
     private readonly CallSiteTracker _senders;
     private readonly RecordingObserver _observer;
@@ -29,19 +29,18 @@ internal sealed class ActionRecorder : IDisposable
     private HashSet<ObservedRequest> _openRequests = [];
     private ConnectionLeaks _leaks = ConnectionLeaks.None;
 
-    public ActionRecorder(TopologyLinks links, RecordingScope scope, RecordingSettings settings)
+    public ActionRecorder(TopologyLinks links, RecordingScope scope, RecordingOptions options)
     {
         _links = links;
-        _settings = settings;
-        var options = settings.Options;
+        _options = options;
         Kept = new KeptRequests(options.MaxCount, MaxMebibytes, "Record a shorter action, or raise RecordingOptions.MaxCount.");
         _senders = new CallSiteTracker(findsLines: true, _action);
         _observer = new RecordingObserver(scope, _senders, Kept)
         {
             Holds = options.DetectPipelining ? new PipelineHolds(links) : null,
-            CountsPipelined = settings.IsDetailed,
+            CountsPipelined = options.IsDetailed,
         };
-        _lateRequests = new LateRequests(links, scope, _observer, settings);
+        _lateRequests = new LateRequests(links, scope, _observer, options);
         _connections = new ConnectionLeakCheck(links, scope, _observer);
         _senders.Listen(scope.Targets);
     }
@@ -52,7 +51,7 @@ internal sealed class ActionRecorder : IDisposable
     /// <param name="hosts">The applications in the test process that use the servers.</param>
     public async Task RunAsync(Func<Task> action, IReadOnlyList<ApplicationHost> hosts)
     {
-        var separatesWorkers = hosts.Count > 0 && !_settings.Options.IncludeBackgroundWork;
+        var separatesWorkers = hosts.Count > 0 && !_options.IncludeBackgroundWork;
         try
         {
             await PrepareAsync(separatesWorkers ? hosts : []).ConfigureAwait(true);
@@ -77,16 +76,16 @@ internal sealed class ActionRecorder : IDisposable
     /// <summary>Returns the requests without the background work.</summary>
     public RequestRecording ToRecording(SecretMask secrets, FunctionCatalog functions, RecordingWarnings warnings)
     {
-        var context = new RecordingContext
+        var recorded = new RecordedAction
         {
-            Settings = _settings,
+            Options = _options,
             Omissions = _observer.Omissions,
             Functions = functions,
             OpenRequests = _openRequests,
             LeakedConnections = _leaks,
             Warnings = warnings,
         };
-        return RecordingReader.ReadLater(ListAttributedRequests(), Kept, secrets, context);
+        return RecordingReader.ReadLater(ListAttributedRequests(), Kept, secrets, recorded);
     }
 
     public void Dispose()
@@ -111,7 +110,7 @@ internal sealed class ActionRecorder : IDisposable
 
         WorkOrigin GetOrigin(KeptRequest request)
         {
-            if (_settings.Options.IncludeBackgroundWork || _senders.HasMissedCommand)
+            if (_options.IncludeBackgroundWork || _senders.HasMissedCommand)
             {
                 return WorkOrigin.Unknown;
             }

@@ -25,9 +25,9 @@ internal sealed class PooledConnections : IDisposable
     private readonly ConcurrentDictionary<string, bool> _countingDrivers = [];
 
     /// <summary>Some drivers report each change, and others the total when they are asked.</summary>
-    private readonly ConcurrentDictionary<Pool, long> _changes = [];
-    private readonly ConcurrentDictionary<Pool, long> _totals = [];
-    private readonly ConcurrentDictionary<Pool, PoolKind> _kinds = [];
+    private readonly ConcurrentDictionary<DriverPool, long> _changes = [];
+    private readonly ConcurrentDictionary<DriverPool, long> _totals = [];
+    private readonly ConcurrentDictionary<DriverPool, PoolKind> _kinds = [];
 
     public PooledConnections(RecordingScope scope)
     {
@@ -94,13 +94,13 @@ internal sealed class PooledConnections : IDisposable
 
         if (isUsed)
         {
-            var pool = new Pool(instrument.Meter.Name, name ?? "");
+            var pool = new DriverPool(instrument.Meter.Name, name ?? "");
             (instrument.IsObservable ? _totals : _changes).AddOrUpdate(pool, value, (_, sum) => sum + value);
         }
     }
 
     /// <summary>The name of a pool is its connection string, unless the application has chosen one, which proves nothing.</summary>
-    private PoolKind Classify(Pool pool)
+    private PoolKind Classify(DriverPool pool)
     {
         var keywords = new DbConnectionStringBuilder();
         try
@@ -134,5 +134,5 @@ internal sealed class PooledConnections : IDisposable
         return seesCallers && (_scope.Database is null || database is not null) ? PoolKind.Recorded : PoolKind.Unidentified;
     }
 
-    private readonly record struct Pool(string Driver, string Name);
+    private readonly record struct DriverPool(string Driver, string Name);
 }

@@ -40,7 +40,7 @@ internal sealed class RecordingCounter(RequestRecording recording, string unit, 
             return;
         }
 
-        if (most == 0 && recording.Content.Entries is [_, ..] all)
+        if (most == 0 && recording.Parsed.Entries is [_, ..] all)
         {
             throw CreateFailure($"Wrong number of {Describe(requests)}: expected {expected}, found none among these:", all, requests: null);
         }
@@ -67,7 +67,7 @@ internal sealed class RecordingCounter(RequestRecording recording, string unit, 
 
     private static int CountRoundTrips(List<SentRequest> entries)
     {
-        if (entries.FindAll(entry => entry.MayBePipelined) is [{ Context.Settings.Options.DetectPipelining: false } first, _, ..])
+        if (entries.FindAll(entry => entry.MayBePipelined) is [{ RecordedAction.Options.DetectPipelining: false } first, _, ..])
         {
             throw new InvalidOperationException(
                 $"The round trips to {first.Server} would depend on timing, because it may respond before a pipeline is complete. Pass "

@@ -9,27 +9,27 @@ using Armadillo.Testing.Secrets;
 namespace Armadillo.Testing.Recordings;
 
 /// <summary>Turns requests into the entries of a recording. That happens at its first use, so that no connection waits for it.</summary>
-internal sealed class RecordingReader(SecretMask secrets, RecordingContext context)
+internal sealed class RecordingReader(SecretMask secrets, RecordedAction action)
 {
     /// <summary>An entry reads its statement again when it is needed, which saves memory. That would be slow in a large batch.</summary>
     private const int MaxRereadStatements = 4;
 
-    private readonly StatementShapes _shapes = new(secrets, context.Settings.IsDetailed);
+    private readonly StatementShapes _shapes = new(secrets, action.Options.IsDetailed);
     private readonly RequestOutcomes _outcomes = new();
-    private readonly TransactionNumbers _transactions = new(numbersBatches: context.Settings.IsDetailed);
+    private readonly TransactionNumbers _transactions = new(numbersBatches: action.Options.IsDetailed);
     private readonly List<SentRequest> _entries = [];
     private readonly SortedSet<string> _unattributedServers = new(StringComparer.Ordinal);
     private readonly Dictionary<int, List<SentRequest>> _entriesByTransaction = [];
-    private readonly HiddenAccess _hiddenAccess = new(context.Functions);
+    private readonly HiddenAccess _hiddenAccess = new(action.Functions);
     private readonly Dictionary<object, int> _roundTrips = [];
     private readonly List<(ObservedRequest Request, SentRequest Entry)> _sources = [];
 
     /// <param name="requests">The requests, with their final origins.</param>
     /// <param name="source">Has the limits, and knows what is missing.</param>
     /// <param name="secrets">The secrets of the topology.</param>
-    /// <param name="context">Null for the hits of a failure point.</param>
+    /// <param name="action">Null for the hits of a failure point.</param>
     public static RequestRecording ReadLater(
-        List<KeptRequest> requests, KeptRequests source, SecretMask secrets, RecordingContext? context = null)
+        List<KeptRequest> requests, KeptRequests source, SecretMask secrets, RecordedAction? action = null)
     {
         var (gap, maxCount, limitMessage) = (source.Gap, source.MaxCount, source.LimitMessage);
         return new RequestRecording(() =>
@@ -39,7 +39,7 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
                 throw CreateIncomplete(secrets.Apply(gap));
             }
 
-            return new RecordingReader(secrets, context ?? new RecordingContext()).Read(requests, maxCount, limitMessage);
+            return new RecordingReader(secrets, action ?? new RecordedAction()).Read(requests, maxCount, limitMessage);
         });
     }
 
@@ -70,26 +70,26 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
         var response => !outcome.ProvesCount && response.RowCount > 0,
     };
 
-    private RecordingContent Read(List<KeptRequest> requests, int maxCount, string limitMessage)
+    private ParsedRecording Read(List<KeptRequest> requests, int maxCount, string limitMessage)
     {
         foreach (var request in requests)
         {
             Add(request);
-            if (_entries.Count + context.Omissions.BackgroundCount > maxCount)
+            if (_entries.Count + action.Omissions.BackgroundCount > maxCount)
             {
                 throw CreateIncomplete(limitMessage);
             }
         }
 
-        if (context.Settings.IsDetailed)
+        if (action.Options.IsDetailed)
         {
             NumberBatches();
         }
 
-        var open = _sources.Where(source => context.OpenRequests?.Contains(source.Request) == true).Select(source => source.Entry);
-        return new RecordingContent(_entries, _unattributedServers, context)
+        var open = _sources.Where(source => action.OpenRequests?.Contains(source.Request) == true).Select(source => source.Entry);
+        return new ParsedRecording(_entries, _unattributedServers, action)
         {
-            Doubts = [.. context.Omissions.ListDoubts(_entries, context.Settings.Options.AllowEmpty)],
+            Doubts = [.. action.Omissions.ListDoubts(_entries, action.Options.AllowEmpty)],
             OpenEntries = [.. open],
         };
     }
@@ -106,7 +106,7 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
         if (kept.Sender.Origin == WorkOrigin.Background)
         {
             var count = statements.Count(statement => statement.Operation != StatementOperation.Session);
-            context.Omissions.AddBackgroundWork(kept.Observed.Server, count);
+            action.Omissions.AddBackgroundWork(kept.Observed.Server, count);
             return;
         }
 
@@ -146,7 +146,7 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
 
         _entries.Add(new SentRequest(observed.Server, keepsStatements ? parsed.Request : observed.Request, index, keepsStatements)
         {
-            Context = context,
+            RecordedAction = action,
             ReadOnlyStatement = readOnly,
             RoundTrip = _roundTrips[observed.RoundTrip],
             MayBePipelined = observed.MayBePipelined,
@@ -158,8 +158,8 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
             TransactionEntries = siblings ?? (IReadOnlyList<SentRequest>)[],
             Duration = isAnswered ? Stopwatch.GetElapsedTime(observed.ArrivalTimestamp, outcome.Answered.ResponseTimestamp) : null,
             Site = sender.Site,
-            Calls = CallsInWrite.Find(observed, statement, outcome.Outcomes[position].RowCount, context.Functions),
-            CteRowCount = WritingCtes.Judge(statement),
+            Calls = CallsInWrite.Find(observed, statement, outcome.Outcomes[position].RowCount, action.Functions),
+            CteRowCount = WritingCtes.Classify(statement),
             CanBeRepetition = !statement.ContinuesCursor && !statement.ControlsTransaction && statement.Roles != StatementRoles.Binding,
             IsAcknowledgement = statement.Roles == StatementRoles.Acknowledgement,
             IsOpaque = access is FunctionAccess.Read or FunctionAccess.Write
@@ -181,7 +181,7 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
         }
 
         var isOfApplication = kept.IsTraced && DriverQueries.IsOfApplicationIfTraced(request);
-        if (isOfApplication && context.Settings.IsDetailed)
+        if (isOfApplication && action.Options.IsDetailed)
         {
             request.IsOfApplication = true;
             return false;
@@ -189,15 +189,15 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
 
         if (isOfApplication && kept.Sender.Origin != WorkOrigin.Background)
         {
-            context.Omissions.OwnQuery ??= GetOutline();
+            action.Omissions.OwnQuery ??= GetOutline();
         }
         else if (!isOfApplication && DriverQueries.IsUnfamiliarTypeQuery(request))
         {
-            context.Omissions.UnattributedQuery ??= GetOutline();
+            action.Omissions.UnattributedQuery ??= GetOutline();
         }
         else if (kept is { IsTraced: true, Sender.Origin: not WorkOrigin.Background } && DriverQueries.IsLookup(request))
         {
-            context.Omissions.Lookup ??= GetOutline();
+            action.Omissions.Lookup ??= GetOutline();
         }
 
         return true;
@@ -231,14 +231,14 @@ internal sealed class RecordingReader(SecretMask secrets, RecordingContext conte
     private RequestStatement AsReadOnly(RequestStatement statement, FunctionAccess access)
     {
         var isQuery = statement.Routine is not null || access == FunctionAccess.Read;
-        var operation = isQuery && context.Settings.IsDetailed ? StatementOperation.Read : statement.Operation;
+        var operation = isQuery && action.Options.IsDetailed ? StatementOperation.Read : statement.Operation;
         return statement with { IsReadOnly = true, Operation = operation };
     }
 
     /// <summary>Whether separate requests share a round trip may depend on timing, which a snapshot must not.</summary>
     private void NumberBatches()
     {
-        var detectsPipelining = context.Settings.Options.DetectPipelining;
+        var detectsPipelining = action.Options.DetectPipelining;
         var batches = _sources.GroupBy(
             source => source.Request.MayBePipelined && detectsPipelining ? source.Request.RoundTrip : source.Request,
             source => source.Entry);

@@ -13,20 +13,20 @@ internal static class RecordingText
     public static List<List<SentRequest>> Group(IEnumerable<SentRequest> entries) =>
         [.. entries.GroupBy(entry => (entry.Server, entry.Text, entry.Shape.Details)).Select(group => group.ToList())];
 
-    public static string List(RecordingContent content)
+    public static string List(ParsedRecording parsed)
     {
-        var lines = content.Entries.Select(entry => entry.ToString()).DefaultIfEmpty("No requests.").ToList();
-        AddUnknownCallers(lines, content);
+        var lines = parsed.Entries.Select(entry => entry.ToString()).DefaultIfEmpty("No requests.").ToList();
+        AddUnknownCallers(lines, parsed);
         return string.Join('\n', lines);
     }
 
     /// <param name="heading">What is wrong.</param>
-    /// <param name="content">The entries that show it.</param>
+    /// <param name="parsed">The entries that show it.</param>
     /// <param name="requests">The selection under which they were counted; null for none.</param>
-    public static string DescribeFailure(string heading, RecordingContent content, Requests? requests)
+    public static string DescribeFailure(string heading, ParsedRecording parsed, Requests? requests)
     {
         List<string> lines = [heading];
-        var groups = Group(content.Entries);
+        var groups = Group(parsed.Entries);
         foreach (var group in groups.OrderByDescending(group => group.Count).Take(MaxGroups))
         {
             var sites = string.Join(", ", group.Select(entry => entry.SourceLine).OfType<string>().Distinct().Take(MaxSourceLines));
@@ -39,23 +39,23 @@ internal static class RecordingText
             lines.Add(string.Create(CultureInfo.InvariantCulture, $"  and {groups.Count - MaxGroups} more"));
         }
 
-        if (requests is not null && content.Entries.Find(entry => MayHideTables(entry) && !entry.IsSelectedBy(requests)) is { } opaque)
+        if (requests is not null && parsed.Entries.Find(entry => MayHideTables(entry) && !entry.IsSelectedBy(requests)) is { } opaque)
         {
             lines.Add($"Only the server knows what a statement such as '{opaque.Shape.Outline}' reads and writes. "
                 + "To leave it out, call Except(Requests.Containing(…)) first.");
         }
 
-        AddUnknownCallers(lines, content);
+        AddUnknownCallers(lines, parsed);
         return string.Join('\n', lines);
     }
 
     private static bool MayHideTables(SentRequest entry) => entry.IsOpaque || entry.Calls is not null;
 
-    private static void AddUnknownCallers(List<string> lines, RecordingContent content)
+    private static void AddUnknownCallers(List<string> lines, ParsedRecording parsed)
     {
-        if (content.UnattributedServers.Count > 0)
+        if (parsed.UnattributedServers.Count > 0)
         {
-            var servers = string.Join(", ", content.UnattributedServers);
+            var servers = string.Join(", ", parsed.UnattributedServers);
             lines.Add($"Background work is included for {servers}, where the recording does not tell callers apart.");
         }
     }

@@ -11,22 +11,22 @@ namespace Armadillo.Testing.Recordings;
 /// </remarks>
 public sealed class RequestRecording : IReadOnlyList<SentRequest>
 {
-    private readonly Lazy<RecordingContent> _content;
+    private readonly Lazy<ParsedRecording> _parsed;
 
-    internal RequestRecording(Func<RecordingContent> read) => _content = new Lazy<RecordingContent>(read);
+    internal RequestRecording(Func<ParsedRecording> read) => _parsed = new Lazy<ParsedRecording>(read);
 
     /// <summary>The number of entries.</summary>
     public int Count => CheckDoubts().Entries.Count;
 
     /// <summary>The number of statements that were left out, because an application's background work has sent them.</summary>
-    public int BackgroundCount => Content.Context.Omissions.BackgroundCount;
+    public int BackgroundCount => Parsed.RecordedAction.Omissions.BackgroundCount;
 
     /// <summary>Whether the caller of an entry is not known, so that the recording has everything from that client.</summary>
-    public bool MayIncludeBackgroundWork => Content.UnattributedServers.Count > 0;
+    public bool MayIncludeBackgroundWork => Parsed.UnattributedServers.Count > 0;
 
-    internal RecordingContent Content => _content.Value;
+    internal ParsedRecording Parsed => _parsed.Value;
 
-    private List<SentRequest> Entries => Content.Entries;
+    private List<SentRequest> Entries => Parsed.Entries;
 
     /// <summary>The entry at a position.</summary>
     /// <param name="index">The position, from 0.</param>
@@ -113,28 +113,28 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     }
 
     internal string Describe(string heading, List<SentRequest> entries, Requests? requests) =>
-        RecordingText.DescribeFailure(heading, Content with { Entries = entries }, requests);
+        RecordingText.DescribeFailure(heading, Parsed with { Entries = entries }, requests);
 
     /// <summary>Fails or warns if an assertion might pass only because statements were left out.</summary>
-    internal RecordingContent CheckDoubts()
+    internal ParsedRecording CheckDoubts()
     {
-        if (Content.Context.Settings.IsStrict && Content.Doubts.Any(doubt => doubt.CanFail))
+        if (Parsed.RecordedAction.Options.IsStrict && Parsed.Doubts.Any(doubt => doubt.CanFail))
         {
-            throw new RequestAssertionException(string.Join('\n', Content.Doubts.Select(doubt => doubt.Text)));
+            throw new RequestAssertionException(string.Join('\n', Parsed.Doubts.Select(doubt => doubt.Text)));
         }
 
         return WarnOfDoubts();
     }
 
     /// <summary>Printing a doubtful recording must stay possible.</summary>
-    private RecordingContent WarnOfDoubts()
+    private ParsedRecording WarnOfDoubts()
     {
-        foreach (var doubt in Content.Doubts)
+        foreach (var doubt in Parsed.Doubts)
         {
-            Content.Context.Warnings.Add(doubt.Text);
+            Parsed.RecordedAction.Warnings.Add(doubt.Text);
         }
 
-        return Content;
+        return Parsed;
     }
 
     /// <summary>No failure, because a test may assert that one of two similar tables is not used.</summary>
@@ -151,7 +151,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     {
         if (Entries.Find(entry => entry.HasCallThatMayMatch(requests) && !entry.MightBeSelectedBy(requests)) is { Calls: { } calls } caller)
         {
-            Content.Context.Warnings.AddOncePerRun($"'{caller.Shape.Outline}' calls {calls.Name}(), and a recording does not show which "
+            Parsed.RecordedAction.Warnings.AddOncePerRun($"'{caller.Shape.Outline}' calls {calls.Name}(), and a recording does not show which "
                 + $"tables that function uses. If it is harmless, call Except(Requests.Containing(\"{calls.Name}\")) first.");
         }
     }
@@ -174,7 +174,7 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
 
     private RequestRecording With(List<SentRequest> entries)
     {
-        var content = Content with { Entries = entries };
-        return new RequestRecording(() => content);
+        var parsed = Parsed with { Entries = entries };
+        return new RequestRecording(() => parsed);
     }
 }

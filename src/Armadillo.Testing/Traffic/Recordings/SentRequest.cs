@@ -63,7 +63,7 @@ public sealed class SentRequest
         {
             if (CteRowCount != CteRowCount.Right && Outcome.RowCount is not null)
             {
-                Context.Warnings.AddOncePerRun($"The server counts only the outer part of '{Shape.Outline}', so RowCount does not show "
+                RecordedAction.Warnings.AddOncePerRun($"The server counts only the outer part of '{Shape.Outline}', so RowCount does not show "
                     + "what its WITH clause has changed. Check the rows of that table instead.");
                 return CteRowCount == CteRowCount.Doubtful ? Outcome.RowCount : null;
             }
@@ -84,7 +84,7 @@ public sealed class SentRequest
     /// <summary>The line that has sent it, such as <c>Orders.cs:41</c>; <see langword="null"/> if that is not known.</summary>
     public string? SourceLine => Site?.Label;
 
-    internal RecordingContext Context { get; init; } = null!;
+    internal RecordedAction RecordedAction { get; init; } = null!;
 
     /// <summary>Replaces the statement of the request if that has turned out to write nothing.</summary>
     internal RequestStatement? ReadOnlyStatement { get; init; }
@@ -122,7 +122,7 @@ public sealed class SentRequest
     /// <summary>The entries of its transaction, including itself.</summary>
     internal IReadOnlyList<SentRequest> TransactionEntries { get; init; } = [];
 
-    private StatementOutcome ShownOutcome => Context.Settings.IsDetailed
+    private StatementOutcome ShownOutcome => RecordedAction.Options.IsDetailed
         ? Outcome with { RowCount = Outcome.IsRowCountMisleading ? null : Outcome.RowCount ?? PageRowCount }
         : Outcome;
 
@@ -172,12 +172,12 @@ public sealed class SentRequest
         {
             var message = $"The row count of '{Shape.Outline}' is unknown, because no response has shown it. "
                 + "To check the other rows, leave the statement out with Where or Except.";
-            if (Context.Settings.IsStrict)
+            if (RecordedAction.Options.IsStrict)
             {
                 throw new InvalidOperationException(message);
             }
 
-            Context.Warnings.Add(message);
+            RecordedAction.Warnings.Add(message);
         }
     }
 

@@ -21,7 +21,7 @@ internal static class WritingCtes
     private static readonly string[] _aggregates =
         ["COUNT", "SUM", "MIN", "MAX", "AVG", "BOOL_AND", "BOOL_OR", "ARRAY_AGG", "STRING_AGG", "JSON_AGG", "JSONB_AGG"];
 
-    public static CteRowCount Judge(RequestStatement statement)
+    public static CteRowCount Classify(RequestStatement statement)
     {
         if (statement is not { IsSql: true, Operation: StatementOperation.Unknown, Source: { } source }
             || SqlTokens.Split(source, statement.Dialect) is not [var tokens]

@@ -3,19 +3,6 @@ using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Recordings;
 
-/// <summary>The entries of a recording, with what is known about the rest. A selection changes only the entries.</summary>
-/// <param name="Entries">The entries.</param>
-/// <param name="UnattributedServers">The servers that have got statements whose callers are unknown.</param>
-/// <param name="Context">What else is known about the action.</param>
-internal sealed record RecordingContent(
-    List<SentRequest> Entries, IReadOnlyCollection<string> UnattributedServers, RecordingContext Context)
-{
-    public required IReadOnlyList<RecordingDoubt> Doubts { get; init; }
-
-    /// <summary>The entries of the transactions that the action has left open.</summary>
-    public required List<SentRequest> OpenEntries { get; init; }
-}
-
 /// <summary>Prints each warning of one recording once.</summary>
 /// <param name="warnOnce">Prints a line unless the test run has printed it; null outside a run.</param>
 internal sealed class RecordingWarnings(Action<string>? warnOnce)

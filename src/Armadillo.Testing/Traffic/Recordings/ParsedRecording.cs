@@ -1,0 +1,18 @@
+namespace Armadillo.Testing.Recordings;
+
+/// <summary>
+/// The result of parsing the recorded requests, which the public <see cref="RequestRecording"/> wraps. A selection of a recording is a copy
+/// with fewer <see cref="Entries"/>.
+/// </summary>
+/// <param name="Entries">One entry for each statement.</param>
+/// <param name="UnattributedServers">The servers that have received statements from unknown callers.</param>
+/// <param name="RecordedAction">The action that has sent the requests.</param>
+internal sealed record ParsedRecording(
+    List<SentRequest> Entries, IReadOnlyCollection<string> UnattributedServers, RecordedAction RecordedAction)
+{
+    /// <summary>The reasons why the entries may be incomplete. An assertion warns of them, or fails if the recording is strict.</summary>
+    public required IReadOnlyList<RecordingDoubt> Doubts { get; init; }
+
+    /// <summary>The entries of the transactions that the action has left open.</summary>
+    public required List<SentRequest> OpenEntries { get; init; }
+}

@@ -69,7 +69,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
             return;
         }
 
-        scope?.SetUp.Servers.LeftoverTurns.Leave(testBed);
+        scope?.SetUp.Servers.CheckedTestPause.End(testBed);
         if (FindLease(testBed) is { } lease)
         {
             await resets.CaptureAsync(lease, cancellationToken).ConfigureAwait(false);
@@ -112,7 +112,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
 
         if (access.AcquireLease(testBed) is not { } lease)
         {
-            scope?.SetUp.Servers.LeftoverTurns.Leave(testBed);
+            scope?.SetUp.Servers.CheckedTestPause.End(testBed);
             scope?.SetUp.Visit(testBed.Topology);
             await resets.ResetAsync(cancellationToken).ConfigureAwait(false);
             return;

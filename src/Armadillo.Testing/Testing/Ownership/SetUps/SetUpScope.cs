@@ -232,7 +232,7 @@ public sealed class SetUpScope
         }
 
         // MSTest reports neither the beginning nor the end of a teardown.
-        var end = Deadline.After(LeftoverTurns.GetLimit(topology), topology.Parts.Services.Time);
+        var end = Deadline.After(CheckedTestPause.GetTimeLimit(topology), topology.Parts.Services.Time);
         topology.Parts.Use.Visitors.Add(new object(), $"the teardown of {SetUp.Name}", () => !end.HasPassed);
         return true;
     }
@@ -348,7 +348,7 @@ public sealed class SetUpScope
             .Where(testBed => !testBed.IsDisposed && Leftovers.AreChecked(testBed)).OrderBy(testBed => testBed.Order).ToList();
         foreach (var testBed in testBeds.FindAll(testBed => Access != SetUpAccess.None && !SetUpData.Of(testBed).IsReset(testBed)))
         {
-            await SetUp.Servers.LeftoverTurns.TryEnterAsync(testBed).ConfigureAwait(false);
+            await SetUp.Servers.CheckedTestPause.BeginIfPossibleAsync(testBed).ConfigureAwait(false);
         }
 
         testBeds.ForEach(testBed => SetUp.Visit(testBed.Topology));

@@ -33,7 +33,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
 
     public SetUpHolds Holds => _holds;
 
-    public LeftoverTurns LeftoverTurns { get; } = new();
+    public CheckedTestPause CheckedTestPause { get; } = new();
 
     public bool HasLeases => !_leases.IsEmpty;
 
@@ -329,7 +329,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
 
     private async Task CloseAsync(bool keepsServers)
     {
-        LeftoverTurns.LeaveAll();
+        CheckedTestPause.EndAll();
         await SaveAllAsync().ConfigureAwait(false);
         foreach (var lease in _leases.Values)
         {

@@ -9,8 +9,8 @@ using Armadillo.Testing.TestBeds;
 namespace Armadillo.Testing.Fixtures;
 
 /// <summary>
-/// Carries out the <see cref="Sharing"/> of one fixture: starts a test bed or gets one from the pool, creates the fixture's data, and
-/// releases the test bed at the end.
+/// Gets the servers of one fixture, and releases them at the end. <see cref="Plan"/> decides on their <see cref="Sharing"/>, and
+/// <see cref="CarryOutAsync"/> starts a test bed or gets one from the pool, and creates the fixture's data.
 /// </summary>
 internal sealed class FixtureServers(FixtureDefinition definition)
 {
@@ -43,38 +43,13 @@ internal sealed class FixtureServers(FixtureDefinition definition)
     /// <param name="cancellationToken">Cancels the start.</param>
     public async Task StartAsync(bool needsOwnServers, object? caller, CancellationToken cancellationToken)
     {
-        var plan = TestBedFactory.Create(definition, Run, needsOwnServers);
-        var owners = definition.Fixture.Owners;
-        var isDeclared = owners.IsSupplied || owners.IncludesRun || owners.Class is not null;
-        var attempt = new StartAttempt(definition.Fixture.GetType(), plan.Identity)
-        {
-            Caller = caller,
-            IsDeclaredApplication = definition.Fixture.HasApplication && isDeclared,
-        };
-        _attempt = attempt;
-        if (Run?.FailedStarts.Find(attempt) is { } earlier)
-        {
-            await plan.TestBed.DisposeAsync().ConfigureAwait(false);
-            earlier.Throw();
-        }
-
+        var plan = Plan(needsOwnServers, setback: null);
+        var attempt = await BeginAttemptAsync(plan, caller).ConfigureAwait(false);
         try
         {
-            while (!await TryGetTestBedAsync(plan, cancellationToken).ConfigureAwait(false))
+            while (await CarryOutAsync(plan, attempt, cancellationToken).ConfigureAwait(false) is { } setback)
             {
-                plan = TestBedFactory.Create(definition, Run, needsOwnServers);
-            }
-
-            attempt.HasServers = true;
-            await ThrowIfApplicationHasFailedAsync(attempt).ConfigureAwait(false);
-            await CreateDataAsync(TestBed!, cancellationToken).ConfigureAwait(false);
-            if (!TestBed!.Preparations.Serves(definition.Fixture))
-            {
-                await MoveToPrivateServersAsync(cancellationToken).ConfigureAwait(false);
-            }
-            else if (_pooled is { } pooled)
-            {
-                Pool.NotePrepared(pooled.Member);
+                plan = Plan(needsOwnServers, setback);
             }
 
             Run?.FailedStarts.NoteStarted(attempt);
@@ -122,15 +97,85 @@ internal sealed class FixtureServers(FixtureDefinition definition)
         }
     }
 
-    /// <returns>False when the test bed that the pool has chosen was of no use, and is gone.</returns>
-    private async Task<bool> TryGetTestBedAsync(FixturePlan plan, CancellationToken cancellationToken)
+    /// <summary>Builds the services and the spec, and decides how the servers are shared. A plan can be carried out only once.</summary>
+    /// <param name="needsOwnServers">See <see cref="SharingFacts.IsStartedByCode"/>.</param>
+    /// <param name="setback">Why the previous plan was given up; null for the first plan.</param>
+    private FixturePlan Plan(bool needsOwnServers, Setback? setback)
+    {
+        var unshareable = (setback as Setback.DataCannotBeShared)?.TestBed;
+        var plan = TestBedFactory.Create(definition, Run, needsOwnServers || unshareable is not null);
+        if (unshareable is null)
+        {
+            return plan;
+        }
+
+        if (plan.TestBed.Options.Inference == InferenceMode.On)
+        {
+            // A static field may have the value of either class.
+            plan.TestBed.FailureNote = unshareable.FailureNote = $"This class has its own servers, because {definition.Name}"
+                + $".OnStartedAsync changes an object of the fixture. {Preparation.OwnServersAdvice}";
+        }
+
+        return plan with { Sharing = Sharing.ForChangedFixture };
+    }
+
+    /// <summary>Registers the start. If an equal start has failed earlier in the run, throws that error instead.</summary>
+    private async Task<StartAttempt> BeginAttemptAsync(FixturePlan plan, object? caller)
+    {
+        var owners = definition.Fixture.Owners;
+        var isDeclared = owners.IsSupplied || owners.IncludesRun || owners.Class is not null;
+        var attempt = new StartAttempt(definition.Fixture.GetType(), plan.Identity)
+        {
+            Caller = caller,
+            IsDeclaredApplication = definition.Fixture.HasApplication && isDeclared,
+        };
+        _attempt = attempt;
+        if (Run?.FailedStarts.Find(attempt) is { } earlier)
+        {
+            await plan.TestBed.DisposeAsync().ConfigureAwait(false);
+            earlier.Throw();
+        }
+
+        return attempt;
+    }
+
+    /// <summary>Gets the servers of a plan, and creates the fixture's data on them.</summary>
+    /// <returns>Null if the fixture is ready. Otherwise the fixture has no servers, and needs a new plan.</returns>
+    private async Task<Setback?> CarryOutAsync(FixturePlan plan, StartAttempt attempt, CancellationToken cancellationToken)
     {
         if (plan.Sharing.Mode is SharingMode.Private or SharingMode.ReusedFixture)
         {
             await StartPrivateAsync(plan, cancellationToken).ConfigureAwait(false);
-            return true;
+        }
+        else if (!await TryGetFromPoolAsync(plan, cancellationToken).ConfigureAwait(false))
+        {
+            return new Setback.TestBedIsGone();
         }
 
+        attempt.HasServers = true;
+        await ThrowIfApplicationHasFailedAsync(attempt).ConfigureAwait(false);
+        var testBed = TestBed!;
+        await CreateDataAsync(testBed, cancellationToken).ConfigureAwait(false);
+        if (_pooled is not { } pooled)
+        {
+            return null;
+        }
+
+        if (testBed.Preparations.Serves(definition.Fixture))
+        {
+            Pool.NotePrepared(pooled.Member);
+            return null;
+        }
+
+        _pooled = null;
+        Volatile.Write(ref _testBed, null);
+        await Pool.ReleaseAsync(pooled.Request, mustStop: false).ConfigureAwait(false);
+        return new Setback.DataCannotBeShared(testBed);
+    }
+
+    /// <returns>False when the test bed that the pool has chosen was of no use, and is gone.</returns>
+    private async Task<bool> TryGetFromPoolAsync(FixturePlan plan, CancellationToken cancellationToken)
+    {
         var request = CreateRequest(plan);
         if (await Pool.RequestAsync(request, cancellationToken).ConfigureAwait(false) is not PooledTestBed member)
         {
@@ -187,25 +232,6 @@ internal sealed class FixtureServers(FixtureDefinition definition)
         }
 
         Use(plan.TestBed, plan.Sharing);
-    }
-
-    private async Task MoveToPrivateServersAsync(CancellationToken cancellationToken)
-    {
-        var request = _pooled!.Value.Request;
-        var shared = TestBed!;
-        _pooled = null;
-        Volatile.Write(ref _testBed, null);
-        await Pool.ReleaseAsync(request, mustStop: false).ConfigureAwait(false);
-        var plan = TestBedFactory.Create(definition, Run, needsOwnServers: true) with { Sharing = Sharing.ForChangedFixture };
-        if (plan.TestBed.Options.Inference == InferenceMode.On)
-        {
-            // A static field may have the value of either class.
-            plan.TestBed.FailureNote = shared.FailureNote = $"This class has its own servers, because {definition.Name}.OnStartedAsync "
-                + $"changes an object of the fixture. {Preparation.OwnServersAdvice}";
-        }
-
-        await StartPrivateAsync(plan, cancellationToken).ConfigureAwait(false);
-        await CreateDataAsync(plan.TestBed, cancellationToken).ConfigureAwait(false);
     }
 
     private void Use(TestBed testBed, Sharing sharing)
@@ -293,5 +319,18 @@ internal sealed class FixtureServers(FixtureDefinition definition)
 
         await definition.OnStartedAsync(cancellationToken).ConfigureAwait(false);
         await testBed.Topology.Parts.HeldFailurePoints.ConfirmAsync(owner: null, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Why a plan was given up. Both reasons show only when the pool has handed out a test bed.</summary>
+    private abstract record Setback
+    {
+        /// <summary>The test bed has failed, or could not be taken over from its last fixture. The same decision is tried again.</summary>
+        public sealed record TestBedIsGone : Setback;
+
+        /// <summary>
+        /// The <c>OnStartedAsync</c> of an equal fixture has run on this test bed, and has changed that fixture in a way that cannot be
+        /// copied. This fixture must run the method itself, on private servers.
+        /// </summary>
+        public sealed record DataCannotBeShared(TestBed TestBed) : Setback;
     }
 }

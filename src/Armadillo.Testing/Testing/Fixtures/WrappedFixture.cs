@@ -65,7 +65,7 @@ public abstract class WrappedFixture(IFixtureWrapper wrapper, IReadOnlyList<ITop
     /// <param name="isCopy">Whether the application runs beside the fixture's own.</param>
     /// <param name="listValues">Lists the configuration of the application, and the allowed addresses.</param>
     public ApplicationWatch Watch(Type application, bool isCopy, Func<IEnumerable<ConfiguredValue>> listValues) =>
-        new(Access.GetTestBed(), application, Access.Host.AssemblyRun?.ServerUses, listValues) { IsCopy = isCopy };
+        new(Access.GetTestBed(), application, isCopy, Access.Host.AssemblyRun?.ServerUses, listValues);
 
     /// <summary>
     /// Runs a request of the application, which lacks the execution context of its sender. The request sees the failure points of the test,

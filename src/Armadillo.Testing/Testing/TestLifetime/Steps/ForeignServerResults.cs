@@ -16,8 +16,8 @@ internal sealed class ForeignServerResults(TopologyLease lease) : TestStep
         foreach (var watch in watches.Where(watch => !watch.IsCopy))
         {
             // A static fixture is never disposed.
-            watch.NoteUsedLinks();
-            if (end.Outcome == TestOutcome.Failed && watch.FindServersUsedOnlyElsewhere().FirstOrDefault() is { } server)
+            watch.UnusedServers.NoteUsedLinks();
+            if (end.Outcome == TestOutcome.Failed && watch.UnusedServers.FindServersUsedOnlyElsewhere().FirstOrDefault() is { } server)
             {
                 lease.Report($"This application has not connected to {server}, but that of another class has. "
                     + "If a static field holds the client, use one application for the assembly.");

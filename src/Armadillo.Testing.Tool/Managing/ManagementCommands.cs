@@ -133,7 +133,8 @@ internal static class ManagementCommands
         var command = new Command("stop", "Stops a topology, or one of its servers.") { server, topology };
         command.SetAction(async (parseResult, cancellationToken) =>
         {
-            if (parseResult.GetValue(server) is null && !RunningTopologies.Exists(parseResult.GetValue(topology)) && await WarmTopologies.StopAsync(parseResult.GetValue(topology), cancellationToken))
+            if (parseResult.GetValue(server) is null && !RunningTopologies.Exists(parseResult.GetValue(topology))
+                && await WarmTopologies.StopAsync(parseResult.GetValue(topology), cancellationToken))
             {
                 Console.WriteLine("Stopped the servers that were kept for reuse.");
                 return;

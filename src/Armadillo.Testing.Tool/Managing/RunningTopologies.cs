@@ -22,7 +22,8 @@ internal static class RunningTopologies
         return candidates switch
         {
             [var topology] => topology,
-            _ when all.Count == 0 && WarmEntry.List().Count > 0 => throw new ToolException("Nothing is running except servers that wait for a test run. End them with: armadillo stop"),
+            _ when all.Count == 0 && WarmEntry.List().Count > 0 =>
+                throw new ToolException("Nothing is running except servers that wait for a test run. End them with: armadillo stop"),
             _ when all.Count == 0 => throw new ToolException("Nothing is running. To see what you can start: armadillo up --help"),
             [] => throw new ToolException($"No topology is named '{name}'. There are: {string.Join(", ", all.Select(page => page.Name))}."),
             _ => throw new ToolException($"Several topologies are running: {string.Join(", ", candidates.Select(page => $"{page.Name} (pid {page.Pid})"))}. Choose by name or pid with --topology."),

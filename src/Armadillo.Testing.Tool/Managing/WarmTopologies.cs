@@ -31,7 +31,9 @@ internal static class WarmTopologies
     /// <returns>Whether there was one.</returns>
     public static async Task<bool> StopAsync(string? name, CancellationToken cancellationToken)
     {
-        var entries = WarmEntry.List().Where(entry => name is null || entry.Name == name || entry.Guardian.Pid.ToString(CultureInfo.InvariantCulture) == name).ToList();
+        var entries = WarmEntry.List()
+            .Where(entry => name is null || entry.Name == name || entry.Guardian.Pid.ToString(CultureInfo.InvariantCulture) == name)
+            .ToList();
         entries.ForEach(entry => entry.End());
         await Task.WhenAll(entries.Select(entry => entry.WaitUntilEndedAsync(cancellationToken)));
         return entries.Count > 0;

@@ -18,7 +18,9 @@ namespace Armadillo.Testing.Standby;
 /// <param name="launcher">Starts the processes.</param>
 /// <param name="writeLine">Shows why something was not possible.</param>
 [SupportedOSPlatform("linux")]
-internal sealed class LinuxWarmTopology(Type fixture, ITopologySpec source, TimeSpan duration, WarmServices services, LinuxProcessLauncher launcher, Action<string> writeLine) : WarmTopology
+internal sealed class LinuxWarmTopology(
+    Type fixture, ITopologySpec source, TimeSpan duration, WarmServices services, LinuxProcessLauncher launcher, Action<string> writeLine)
+    : WarmTopology
 {
     private readonly Lock _lock = new();
     private Task<Started?>? _start;
@@ -184,7 +186,8 @@ internal sealed class LinuxWarmTopology(Type fixture, ITopologySpec source, Time
         }
     }
 
-    private async Task<Topology?> ContinueAsync(WarmEntry entry, TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken)
+    private async Task<Topology?> ContinueAsync(
+        WarmEntry entry, TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken)
     {
         WarmLauncher? servers = null;
         IContainerLauncher? containers = null;
@@ -282,4 +285,5 @@ internal sealed class LinuxWarmTopology(Type fixture, ITopologySpec source, Time
 }
 
 /// <summary>What a <see cref="WarmTopology"/> needs from the service container of its fixture.</summary>
-internal sealed record WarmServices(TopologyStarter Starter, TopologyPlanner Planner, TopologyServices Topologies, WorkspaceRoot Workspaces, TimeProvider Time);
+internal sealed record WarmServices(
+    TopologyStarter Starter, TopologyPlanner Planner, TopologyServices Topologies, WorkspaceRoot Workspaces, TimeProvider Time);

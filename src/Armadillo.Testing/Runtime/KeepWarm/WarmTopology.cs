@@ -18,7 +18,8 @@ internal abstract class WarmTopology
     /// <param name="duration">How long the servers wait.</param>
     /// <param name="provider">The service container of the fixture.</param>
     /// <param name="writeLine">Shows why something is not possible.</param>
-    public static WarmTopology? Create(Type fixture, ITopologySpec spec, TimeSpan duration, IServiceProvider provider, Action<string> writeLine)
+    public static WarmTopology? Create(
+        Type fixture, ITopologySpec spec, TimeSpan duration, IServiceProvider provider, Action<string> writeLine)
     {
         if (!HostPlatform.IsLinux || provider.GetRequiredService<IProcessLauncher>() is not LinuxProcessLauncher launcher)
         {

@@ -53,7 +53,7 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, TestOptions o
     }
 
     /// <summary>
-    /// Checks a connection of test code that has the application's services. It may be the test's own, which is allowed, so this only warns.
+    /// Checks a connection of test code that has the application's services. A test may have its own, so this only warns.
     /// </summary>
     public void CheckConnectionOfTest(ObservedConnection connection)
     {
@@ -85,7 +85,8 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, TestOptions o
         }
     }
 
-    private static Exception CreateRefusal(ForeignUse use) => HookBoundary.AsRefusal(new InvalidOperationException(use.Message));
+    private static InvalidOperationException CreateRefusal(ForeignUse use) =>
+        HookBoundary.AsRefusal(new InvalidOperationException(use.Message));
 
     private bool IsForbidden(ForeignUse use) => options.FailOnForeignServers && !use.IsTestServer;
 

@@ -19,9 +19,10 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 {
     private static long _count;
     /// <summary>What the next run will use; null unless the option KeepWarm asks for it.</summary>
-    private readonly Lazy<WarmTopology?> _warmTopology = new(() => services.GetRequiredService<IOptions<TestOptions>>().Value is { KeepWarm: { Ticks: > 0 } duration, IsCi: false }
-        ? WarmTopology.Create(fixture, spec, duration, services, ConsoleLine.Write)
-        : null);
+    private readonly Lazy<WarmTopology?> _warmTopology = new(() =>
+        services.GetRequiredService<IOptions<TestOptions>>().Value is { KeepWarm: { Ticks: > 0 } duration, IsCi: false }
+            ? WarmTopology.Create(fixture, spec, duration, services, ConsoleLine.Write)
+            : null);
 
     /// <summary>Problems of topologies that were replaced. The end of the fixture reports them.</summary>
     private readonly Problems _problems = new();
@@ -398,7 +399,8 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         using var permit = admission is null ? null : await admission.AdmitAsync(this, cancellationToken).ConfigureAwait(false);
         try
         {
-            Topology = await (_warmTopology.Value?.TakeOverAsync(topologySpec, reports.OnStarting, cancellationToken) ?? Task.FromResult<Topology?>(null)).ConfigureAwait(false)
+            var takeOver = _warmTopology.Value?.TakeOverAsync(topologySpec, reports.OnStarting, cancellationToken);
+            Topology = await (takeOver ?? Task.FromResult<Topology?>(null)).ConfigureAwait(false)
                 ?? await services.GetRequiredService<ITopologyStarter>().StartAsync(topologySpec, reports.OnStarting, cancellationToken).ConfigureAwait(false);
             OnStarted?.Invoke(Topology);
         }

@@ -151,7 +151,8 @@ public sealed class RequestRecording : IReadOnlyList<SentRequest>
     {
         if (Entries.Find(entry => entry.HasCallThatMayMatch(requests) && !entry.MightBeSelectedBy(requests)) is { Calls: { } calls } caller)
         {
-            Parsed.RecordedAction.Warnings.AddOncePerRun($"'{caller.Shape.Outline}' calls {calls.Name}(), and a recording does not show which "
+            Parsed.RecordedAction.Warnings.AddOncePerRun(
+                $"'{caller.Shape.Outline}' calls {calls.Name}(), and a recording does not show which "
                 + $"tables that function uses. If it is harmless, call Except(Requests.Containing(\"{calls.Name}\")) first.");
         }
     }

@@ -63,7 +63,8 @@ public sealed class SentRequest
         {
             if (CteRowCount != CteRowCount.Right && Outcome.RowCount is not null)
             {
-                RecordedAction.Warnings.AddOncePerRun($"The server counts only the outer part of '{Shape.Outline}', so RowCount does not show "
+                RecordedAction.Warnings.AddOncePerRun(
+                    $"The server counts only the outer part of '{Shape.Outline}', so RowCount does not show "
                     + "what its WITH clause has changed. Check the rows of that table instead.");
                 return CteRowCount == CteRowCount.Doubtful ? Outcome.RowCount : null;
             }

@@ -58,7 +58,9 @@ internal sealed partial class LinuxProcessLauncher : IProcessLauncher
     /// <summary>Tells the guardian that nothing with the label is left to delete.</summary>
     internal Task StopGuardingContainersAsync(string label) => SendAsync(FrameKind.ReleaseContainers, label);
 
-    /// <summary>Lets the running processes outlive this launcher, until another process takes them over with a <see cref="WarmLauncher"/>.</summary>
+    /// <summary>
+    /// Lets the running processes outlive this launcher, until another process takes them over with a <see cref="WarmLauncher"/>.
+    /// </summary>
     /// <param name="duration">How long they wait for it.</param>
     /// <param name="directory">The directory that they use. It was handed over.</param>
     /// <param name="path">Path of the socket at which they can be taken over, without its extension.</param>

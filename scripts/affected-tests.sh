@@ -51,7 +51,7 @@ is_affected() {
     case $1:$file in *.Packages.Tests:*src/*.csproj | *.Packages.Tests:*src/*.targets) return 0 ;; esac
     case $file in
       # The tests of the documentation are in this project.
-      *.md) [ "$1" != tests/Armadillo.Testing.Tool.Tests ] || return 0 ;;
+      *.md) [ "$1" != tests/Armadillo.Testing.Documentation.Tests ] || return 0 ;;
       # These reach the projects through Directory.Build.targets.
       */Directory.Build.* | */buildTransitive/* | src/*.Analyzers/* | tests/shared/TestSupport/* | tests/shared/Level1*) return 0 ;;
       src/*/* | tests/*/* | samples/*/* | benchmarks/*/* | emulator/*/*) ;;

@@ -7,13 +7,14 @@ public sealed class AffectedTestsTests
 {
     [Theory]
     [InlineData("tests/scenarios/Pools/Limits.cs", "NUnit XunitV3")]
-    [InlineData("docs/start/first-cluster.md", "Packages Tool")]
-    [InlineData("docs/fixes.md", "Examples Tool")]
-    [InlineData("tests/shared/TestSupport/Prerequisites.cs", "Examples NUnit Packages Tool XunitV3")]
+    [InlineData("docs/start/first-cluster.md", "Documentation Packages")]
+    [InlineData("docs/fixes.md", "Documentation Examples")]
+    [InlineData("tests/shared/TestSupport/Prerequisites.cs", "Documentation Examples NUnit Packages XunitV3")]
     public async Task A_change_selects_the_projects_that_compile_or_read_the_file(string file, string expected)
     {
         const string Script = """
-            printf 'tests/Armadillo.Testing.%s.Tests\n' Examples NUnit Packages Tool XunitV3 | scripts/affected-tests.sh --files "$0"
+            printf 'tests/Armadillo.Testing.%s.Tests\n' Documentation Examples NUnit Packages XunitV3 |
+                scripts/affected-tests.sh --files "$0"
             """;
 
         var output = await new Shell(Checkout.Root).CheckAsync("sh", "-c", Script, file);

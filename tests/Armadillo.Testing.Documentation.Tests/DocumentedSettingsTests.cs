@@ -7,12 +7,12 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 /// <summary>What README and docs tell people to set can be set, whichever packages their project has.</summary>
 public sealed partial class DocumentedSettingsTests : IDisposable
 {
-    private static readonly string _repository = Path.GetFullPath(Path.Combine(GetThisFilePath(), "../../../.."));
+    private static readonly string _repository = Path.GetFullPath(Path.Combine(GetThisFilePath(), "../../.."));
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-settings-").FullName;
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);

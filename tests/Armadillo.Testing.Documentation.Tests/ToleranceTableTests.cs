@@ -1,6 +1,6 @@
 using Armadillo.Testing.FailurePoints;
 
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 public sealed class ToleranceTableTests
 {

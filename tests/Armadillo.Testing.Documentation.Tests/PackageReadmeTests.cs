@@ -1,4 +1,4 @@
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 /// <summary>The README of a package repeats code that other tests compile: that of the manual, an example test or the template.</summary>
 public sealed class PackageReadmeTests

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 public sealed partial class NavigationTests
 {

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 /// <summary>What a newcomer reads shows one way for each task. The others belong in docs/reference/alternatives.md.</summary>
 public sealed partial class OneWayTests

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 /// <summary>A region of a test project that repeats a C# block of a page.</summary>
 /// <param name="Location">Its file and line.</param>

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 /// <summary>Builds a small project with the settings that the README's first command uses.</summary>
 [Slow]

@@ -1,10 +1,8 @@
-using Armadillo.Testing.Analyzers;
-using Armadillo.Testing.Tool.Tests.Documentation;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Diagnostics;
 
-namespace Armadillo.Testing.Tool.Tests;
+namespace Armadillo.Testing.Analyzers.Tests;
 
 /// <summary>Compiles files beside the imports that <c>ArmadilloDefaults</c> adds.</summary>
 public sealed class NameCollisionTests
@@ -42,6 +40,12 @@ public sealed class NameCollisionTests
 
         namespace Mail { public class Note { public string Subject; } }
         """;
+
+    private static readonly MetadataReference[] _assemblies =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).DistinctBy(Path.GetFileName)
+            .Select(path => MetadataReference.CreateFromFile(path)),
+    ];
 
     private const string UsesNote = "using Shop; class A { string M(Note note) => note.Price; }";
 
@@ -133,7 +137,7 @@ public sealed class NameCollisionTests
         var compilation = CSharpCompilation.Create(
             "Tests",
             [imports, .. files.Append(Application).Select(file => CSharpSyntaxTree.ParseText(file))],
-            Packages.GetAssemblies(Packages.Resolve(["Armadillo.Testing"])),
+            _assemblies,
             new CSharpCompilationOptions(OutputKind.ConsoleApplication));
         CSharpGeneratorDriver.Create(new NameCollisionGenerator())
             .RunGeneratorsAndUpdateCompilation(compilation, out var generated, out var warnings);

@@ -1,4 +1,4 @@
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 /// <summary>The projects <c>Armadillo.Testing.Examples.*Tests</c> run the examples exactly as the pages show them.</summary>
 public sealed class RunningExampleTests

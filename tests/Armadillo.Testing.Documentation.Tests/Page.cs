@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 /// <summary>The README or a page of the docs.</summary>
 /// <param name="Name">Its path in the repository.</param>

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 /// <summary>The test project of a reader who has added the packages that a page names, and no others.</summary>
 internal sealed class ReaderProject
@@ -28,7 +28,7 @@ internal sealed class ReaderProject
 
     /// <summary>What the docs take for granted: the application under test, and variables whose meaning their names tell.</summary>
     private static readonly string _surroundings =
-        File.ReadAllText(Path.Combine(Page.Repository, "tests/Armadillo.Testing.Tool.Tests/Documentation/Surroundings.txt"));
+        File.ReadAllText(Path.Combine(Page.Repository, "tests/Armadillo.Testing.Documentation.Tests/Surroundings.txt"));
 
     private readonly CSharpCompilation _compilation;
 

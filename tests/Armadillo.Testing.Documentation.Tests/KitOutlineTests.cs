@@ -1,4 +1,4 @@
-namespace Armadillo.Testing.Tool.Tests.Documentation;
+namespace Armadillo.Testing.Documentation.Tests;
 
 /// <summary>The pages of the kits begin alike, and the headings that they share have the same order.</summary>
 public sealed class KitOutlineTests

@@ -102,7 +102,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
         16, await RunTestsAsync("Readme_nunit", "--filter", "ConflictTests|CrashReportTests|ElectionTests|OrderTests|LifeCycle|Binding"));
 
     [Fact]
-    public async Task A_run_that_is_redirected_to_a_file_keeps_the_lines_of_the_library()
+    public async Task A_run_that_is_redirected_to_a_file_keeps_the_few_lines_of_the_library()
     {
         // Other users may not be permitted to share the runner's position in the file.
         var redirection = Environment.IsPrivilegedProcess ? ">" : ">>";
@@ -111,7 +111,33 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
             "sh", "-c", $"dotnet test --no-build --filter FailurePointTests {redirection} run.log 2>&1; cat run.log");
 
         Assert.Matches(@"(?m)^\[.+\] the arangod emulator.* was ready after", output);
+        Assert.True(output.TrimEnd().Split('\n').Length <= 14, output);
         AssertPassed(1, output);
+    }
+
+    [Fact]
+    public async Task Without_a_server_the_test_of_the_template_fails_and_says_how_to_choose_one()
+    {
+        var settings = Path.Combine(installation.CreateShell("NoServer").Directory, "armadillo.json");
+        await File.WriteAllTextAsync(settings, "{}");
+
+        var (exitCode, output) = await projects["With_xunit"].RunAsync(
+            "env", $"ARMADILLO_CONFIG={settings}", "dotnet", "test", GetAssembly("With_xunit"), "--filter", "FailurePointTests");
+
+        Assert.NotEqual(0, exitCode);
+        Assert.Contains("the variable ARMADILLO_ARANGOD", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task At_level_1_the_build_asks_for_a_missing_assembly_attribute()
+    {
+        var project = await installation.CreateProjectAsync("WithoutAttribute", "--server", "program");
+        await File.WriteAllTextAsync(
+            Path.Combine(project.Directory, "PageTests.cs"), """class Server() : Armadillo.Testing.ServerFixture("sleep", "1");""");
+
+        var output = await project.CheckAsync("dotnet", "build", "-p:ArmadilloDefaults=1", "-p:NuGetAudit=false");
+
+        Assert.Contains("ARMADILLO001: Add the assembly attribute [assembly: ArmadilloTestFramework]", output, StringComparison.Ordinal);
     }
 
     [Fact]

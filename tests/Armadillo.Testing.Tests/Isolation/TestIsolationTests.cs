@@ -120,6 +120,7 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
 
         Assert.Contains("exit code 3", problem.Message, StringComparison.Ordinal);
         Assert.Contains("during kills: once", later.Message, StringComparison.Ordinal);
+        Assert.Contains("ARMADILLO_TESTS__AFTER_CRASH=FreshTopology", later.Message, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', later.Message);
         await fixture.StopAsync();
     }

@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Documentation.Tests;
 /// <param name="Text">Its Markdown.</param>
 internal sealed partial record Page(string Name, string Text)
 {
-    public static string Repository => Path.GetFullPath(Path.Combine(GetThisFilePath(), "..", "..", "..", ".."));
+    public static string Repository => Path.GetFullPath(Path.Combine(GetThisFilePath(), "..", "..", ".."));
 
     /// <summary>The folder <c>docs/site</c> has the settings of DocFX, and no pages.</summary>
     public static IEnumerable<string> AllNames => Directory.GetFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories)

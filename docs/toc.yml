@@ -10,6 +10,8 @@
       href: start/first-cluster.md
     - name: Concepts
       href: start/concepts.md
+    - name: The tools of each fixture
+      href: start/tools.md
     - name: Test frameworks
       href: start/test-frameworks.md
     - name: Migrating

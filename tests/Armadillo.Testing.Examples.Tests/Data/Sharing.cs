@@ -20,7 +20,7 @@ public sealed class ReportTests(TestDatabase database) : IClassFixture<ShopDatab
 }
 #endregion
 
-#region docs/data/sharing.md
+#region docs/servers/applications.md
 [ReuseApplication]
 public sealed class ParallelShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" });
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Armadillo.Testing;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.RequestFailures;
 using Microsoft.AspNetCore.Mvc.Testing;
@@ -77,23 +78,36 @@ public sealed class OwnResetTests(ShopHost shop)
     }
 }
 
-#region docs/start/migrating.md
-public sealed class OrderTests(ShopHost shop)
+#region docs/start/tools.md
+public sealed class OrderTests(ShopHost shop, IFaults faults)
 {
+    private readonly HttpClient _client = shop.CreateClient();
+
     [Fact]
     public async Task A_deadlock_is_a_server_error()
     {
         await shop.Topology["Shop"].FailurePoints.SetAsync(Requests.Writing("orders"), PostgresErrors.Deadlock.Once());
 
-        Assert.Equal(HttpStatusCode.InternalServerError, (await shop.CreateClient().PostAsync("/orders", null)).StatusCode);
+        Assert.Equal(HttpStatusCode.InternalServerError, (await _client.PostAsync("/orders", null)).StatusCode);
+    }
+
+    [Fact]
+    public async Task A_broken_connection_is_a_server_error()
+    {
+        await faults.ResetConnectionsAsync(shop.Topology["Shop"].Connections.Requests());
+
+        Assert.Equal(HttpStatusCode.InternalServerError, (await _client.PostAsync("/orders", null)).StatusCode);
     }
 
     [Fact]
     public async Task The_list_of_orders_takes_one_query()
     {
-        var sent = await shop.RecordRequestsAsync(() => shop.CreateClient().GetStringAsync("/orders"));
+        var sent = await shop.RecordRequestsAsync(() => _client.GetStringAsync("/orders"));
 
         sent.AssertAtMost(1, Requests.Reading());
     }
+
+    [Fact]
+    public Task Two_orders_do_not_race() => shop.Servers.SweepRacesAsync(token => _client.PostAsync("/orders", null, token));
 }
 #endregion

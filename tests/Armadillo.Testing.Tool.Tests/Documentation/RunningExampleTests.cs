@@ -7,7 +7,7 @@ public sealed class RunningExampleTests
 
     public static TheoryData<string> Pages =>
     [
-        "README.md", "docs/fixes.md", "docs/start/migrating.md", "docs/faults/faults.md", .. Page.KitNames,
+        "README.md", "docs/fixes.md", "docs/start/migrating.md", "docs/start/tools.md", "docs/faults/faults.md", .. Page.KitNames,
         "docs/data/class-set-up.md", "docs/data/reset.md", "docs/data/sharing.md", "docs/data/migration-folders.md",
         "docs/servers/arangodb.md", "docs/servers/cluster.md", "docs/servers/agency.md", "docs/servers/applications.md",
         "docs/servers/recipes.md", "docs/servers/application-instances.md", "docs/data/recording-requests.md",

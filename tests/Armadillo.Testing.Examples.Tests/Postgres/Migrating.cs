@@ -52,18 +52,6 @@ public sealed class MigratesAtStartupTests
 public sealed class ShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" });
 #endregion
 
-#region docs/start/migrating.md
-// Before: two parameters, the factory and the database, with an IClassFixture for each
-public sealed class NewShopTests(ShopHost factory) : IClassFixture<ShopHost>
-{
-    // Before: factory.WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Shop", ...)).CreateClient()
-    private readonly HttpClient _client = factory.CreateClient();
-
-    [Fact]
-    public async Task A_new_shop_has_no_orders() => Assert.Equal("0", await _client.GetStringAsync("/orders"));
-}
-#endregion
-
 public sealed class OwnResetTests(ShopHost shop)
 {
     [Fact]

@@ -4,6 +4,10 @@ using Armadillo.Testing.MigrationFolders.Reading;
 namespace Armadillo.Testing.MigrationFolders;
 
 /// <summary>Tells a script that tidies up after the migrations from one that a developer runs to empty the database.</summary>
+/// <remarks>
+/// A staging table only holds rows on their way into another table, so removing it loses nothing. It is recognized by a name such as
+/// <c>tmp_users</c>, or because a migration copies rows from it. All other tables are lasting.
+/// </remarks>
 internal static partial class CleanupScripts
 {
     /// <summary>Whether a script removes a schema or all tables, or has a name such as "wipe" and empties one of them.</summary>

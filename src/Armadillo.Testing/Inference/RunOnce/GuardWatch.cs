@@ -4,6 +4,10 @@ using Armadillo.Testing.CompiledCode;
 namespace Armadillo.Testing.Inference;
 
 /// <summary>Notices when one set-up has completed work that runs only once.</summary>
+/// <remarks>
+/// The guards are read before each HTTP call, and before each database call that emits an activity. A changed guard shows that its work is
+/// complete. The baseline that is captured then separates the shared work from the data of the class.
+/// </remarks>
 /// <param name="findGuards">Reads the code of the set-up. It is called only for a class that uses shared servers.</param>
 internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, GuardedCode>> findGuards)
 {

@@ -5,6 +5,11 @@ using Armadillo.Testing.CompiledCode;
 namespace Armadillo.Testing.Inference;
 
 /// <summary>Finds the static state through which the classes of one run influence each other, by reading their compiled code.</summary>
+/// <remarks>
+/// A guard is a static field whose value decides whether a call to a server is made. The data of guarded work must be restored before a
+/// later set-up begins, so before anything shows whether that set-up will skip the work. That is why the code is read. Watching all static
+/// fields would be simpler, but then a mere counter would make classes share their data.
+/// </remarks>
 internal sealed class StaticStateSearch
 {
     private readonly Lock _lock = new();

@@ -10,6 +10,10 @@ internal sealed record Sighting(List<OnceGuard> Starting, List<OnceGuard> Uninvo
 /// <summary>
 /// Knows how many writes of one set-up are proven to precede the work of each guard. All later ones count as writes of that work.
 /// </summary>
+/// <remarks>
+/// A guard shows when its work ends, but not when it begins. So the stack of a request is compared with the guarded code, which can give
+/// two proofs: the request comes from other code, or it is the first call of the work that could write.
+/// </remarks>
 internal sealed class WorkStarts(GuardWatch guards)
 {
     private readonly Lock _lock = new();

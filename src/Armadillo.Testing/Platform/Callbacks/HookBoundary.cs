@@ -9,6 +9,16 @@ namespace Armadillo.Testing.Callbacks;
 /// Runs the listeners and hooks of this library that are called inside a call of the user. An error in one becomes a warning, and the
 /// call goes on. Crashes, cancellations and deliberate refusals still reach the caller.
 /// </summary>
+/// <remarks>
+/// Register an <see cref="ActivityListener"/> with <see cref="Listen"/>, and run any other callback through <see cref="Run"/>. If a verdict
+/// depends on the hook, add a gap when <see cref="Run"/> returns false. <c>ArchitectureTests</c> lists the files that register listeners.
+/// <para>
+/// Some hooks have no boundary. The handlers of <c>FirstChanceException</c> and of a container's <c>Stopping</c> only update a collection
+/// or a counter, and so does the listener of <c>PooledConnections</c>. The message handlers of the library's HTTP clients, and
+/// <c>RestartableService</c>, perform the call itself, so their exceptions are its result. <c>StartupHook</c> cannot load this assembly, so
+/// it catches its errors itself, and writes the warning to the application's log.
+/// </para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HookBoundary
 {

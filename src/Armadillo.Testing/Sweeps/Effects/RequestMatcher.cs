@@ -13,6 +13,10 @@ internal sealed record RequestOutline(int Connection, int Size, bool IsOnNewConn
 /// Recognizes the recorded requests in one run on connections that cannot be read. Counting is not enough, because a login takes numbers
 /// too, and the network joins and splits what a client writes. So a request must come in its place, and have its size.
 /// </summary>
+/// <remarks>
+/// A run that had to open a connection is repeated with the connection that is then in the pool. The failure at each point breaks that
+/// connection, so most points take two runs.
+/// </remarks>
 /// <param name="effects">The recorded effects.</param>
 /// <param name="variableSizes">The requests whose size changes with their values, so that only their place tells them.</param>
 internal sealed class RequestMatcher(IReadOnlyList<RecordedEffect> effects, IReadOnlySet<EffectId> variableSizes)

@@ -7,6 +7,11 @@ namespace Armadillo.Testing.Sweeps;
 /// Makes the controls of a sweep without an invariant: runs that have everything except the failure or the preemption. A few come first.
 /// They cost time, so the others are made only where a difference needs explaining.
 /// </summary>
+/// <remarks>
+/// There are four sorts of further controls. More runs of the same order find a value that changes only now and then. A run that waits
+/// longer finds late work. Runs with a restart find what the application writes at every start. A run without the action finds the rows
+/// that the idle application changes.
+/// </remarks>
 /// <param name="session">The sweep.</param>
 /// <param name="verdict">Gets their results.</param>
 internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)

@@ -1,6 +1,10 @@
 namespace Armadillo.Testing.Sweeps.Diagnoses;
 
 /// <summary>Finds the kind of bug in a failed order.</summary>
+/// <remarks>
+/// The evidence is the steps of the order, the rows that differ, and the serial orders. For example, a finding is a check-then-act race
+/// only if the second action skips its write in a serial order.
+/// </remarks>
 internal static class RaceDiagnoses
 {
     /// <summary>Each of these explains a wrong result by itself. An order can fit several, so the more specific come first.</summary>

@@ -1,6 +1,11 @@
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>Two requests of one test, with what they do in both serial orders from the data before one of them.</summary>
+/// <remarks>
+/// The data before the earlier request is tried first, and then the data before the later one. For example, a test creates an invoice and
+/// pays it. From the data before both, the payment is refused until the invoice exists, so every order equals a serial one. From the data
+/// before the payment, the payment can race with a copy of the first request, which then creates a second invoice.
+/// </remarks>
 internal sealed class RequestPair
 {
     /// <summary>Sorted by route, so that the name of the pair does not depend on which of them the test has sent first.</summary>

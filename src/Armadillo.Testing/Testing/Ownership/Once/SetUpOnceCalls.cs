@@ -12,6 +12,10 @@ namespace Armadillo.Testing.Ownership;
 /// Serves the calls of <c>OnceAsync</c> in one set-up. The first caller saves the result of the work as a baseline, and later ones switch
 /// to that. Baselines cannot be merged, so a caller must have no data that the saved one lacks.
 /// </summary>
+/// <remarks>
+/// A switch requires that both baselines have the same other data, and must lose no work. If it adds a work that the set-up has not called
+/// by its end, the tests fail. Running the work again would avoid these refusals, but would repeat its effects outside of the servers.
+/// </remarks>
 internal sealed class SetUpOnceCalls(SetUp owner)
 {
     /// <summary>Parallel calls of one set-up take turns, and so do those within one work.</summary>

@@ -3,6 +3,10 @@ using System.ComponentModel;
 namespace Armadillo.Testing.TestLifetime.SetUps;
 
 /// <summary>How long a set-up can have servers to itself without a deadlock in the test framework.</summary>
+/// <remarks>
+/// Locking the servers for the whole class would be simpler, but the tests of that class may wait for a worker that another class occupies
+/// while it waits for the lock.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum SetUpAccess
 {

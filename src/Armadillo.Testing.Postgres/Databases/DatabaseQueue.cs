@@ -266,6 +266,12 @@ internal sealed class DatabaseQueue(
     private async Task CreateAsync()
     {
         var run = superuserClient.ServerRun;
+        TaskCompletionSource<TestDatabase>[] earlierWaiters;
+        lock (_lock)
+        {
+            earlierWaiters = [.. _waiters];
+        }
+
         try
         {
             var reusedDatabase = TakeReusableDatabase();
@@ -313,16 +319,21 @@ internal sealed class DatabaseQueue(
         }
         catch (Exception e)
         {
-            // Waiting tests would otherwise wait forever. The next request tries again.
+            // The server may have become ready since this attempt began, so a test that has asked later gets an attempt of its own.
             lock (_lock)
             {
                 _runningCreationCount--;
-                foreach (var waiter in _waiters)
+                var isFinal = e is not NpgsqlException || _shutdownTokenSource.IsCancellationRequested;
+                foreach (var waiter in _waiters.Where(waiter => isFinal || earlierWaiters.Contains(waiter)).ToList())
                 {
+                    _waiters.Remove(waiter);
                     waiter.SetException(e);
                 }
 
-                _waiters.Clear();
+                if (_waiters.Count > 0)
+                {
+                    StartPendingWork();
+                }
             }
         }
     }

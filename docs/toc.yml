@@ -156,8 +156,6 @@
       href: design/class-set-ups.md
     - name: What the kit assumes about arangod
       href: design/arangod-assumptions.md
-    - name: Code that runs inside your calls
-      href: design/hooks.md
     - name: Rules for migration folders
       href: design/migration-rules.md
     - name: Rules for injected errors

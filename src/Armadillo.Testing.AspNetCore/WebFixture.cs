@@ -20,8 +20,6 @@ namespace Armadillo.Testing;
 /// </remarks>
 /// <example>
 /// <code>
-/// [assembly: AssemblyWideFixture(typeof(Shop))]
-///
 /// public sealed class Shop() : WebFixture&lt;Program&gt;(new PostgresSpec { Name = "Shop" }, new RedisSpec { Name = "Cache" });
 ///
 /// public sealed class OrderTests(Shop shop)

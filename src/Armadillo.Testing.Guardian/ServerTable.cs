@@ -70,7 +70,6 @@ internal sealed unsafe class ServerTable(HostChannel channel)
         }
     }
 
-    /// <summary>Kills a child of ours, server or adopted orphan, unless it has been reaped since it was seen.</summary>
     /// <summary>
     /// Proves that a server has exited and left nothing: the guardian would have adopted what it left, but has only the other servers as
     /// children. False also where the kernel does not list the children.
@@ -84,6 +83,7 @@ internal sealed unsafe class ServerTable(HostChannel channel)
         }
     }
 
+    /// <summary>Kills a child of ours, server or adopted orphan, unless it has been reaped since it was seen.</summary>
     internal void Kill(ProcStat process)
     {
         lock (_lock)

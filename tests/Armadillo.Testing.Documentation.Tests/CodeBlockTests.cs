@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -8,7 +9,7 @@ namespace Armadillo.Testing.Documentation.Tests;
 /// Compiles every C# block of the README and the docs, as a reader would who has added the packages that its page names, and has pasted it
 /// into the place that it is meant for.
 /// </summary>
-public sealed class CodeBlockTests
+public sealed partial class CodeBlockTests
 {
     public static TheoryData<string> Pages => [.. Page.AllNames];
 
@@ -134,7 +135,11 @@ public sealed class CodeBlockTests
         var others = FindUsedTypes(code, earlierTypes, declared);
         var framework = code.Contains("using NUnit.Framework;", StringComparison.Ordinal) ? "" : "using Xunit;";
         var header = $"{usings} {framework}\n";
-        var isWholeFile = code.Contains("using Armadillo.Testing;", StringComparison.Ordinal);
-        return [isWholeFile ? code : header + code, header + string.Join('\n', others)];
+        var isWholeFile = code.Contains("using Xunit;", StringComparison.Ordinal);
+        var importsOfLevel2 = string.Concat(ImportOfLevel2().Matches(usings).Select(import => import.Value));
+        return [(isWholeFile ? importsOfLevel2 : header) + code, header + string.Join('\n', others)];
     }
+
+    [GeneratedRegex(@"using Armadillo\.Testing(\.(FailurePoints|RequestFailures|ArangoDb|Postgres|MariaDb|MongoDb|RabbitMq|Redis))?;")]
+    private static partial Regex ImportOfLevel2();
 }

@@ -35,7 +35,8 @@ public sealed class MariaDbRecordingTests(TestMariaDb database)
         var sent = await database.RecordRequestsAsync(unpooled.OpenAsync);
         sent.AssertNothingLeftOpen();
 
-        Assert.Contains("MySqlConnector 2.3.0 or later", Assert.Single(sent.Content.Context.Warnings.Printed), StringComparison.Ordinal);
+        var warning = Assert.Single(sent.Parsed.RecordedAction.Warnings.Printed);
+        Assert.Contains("MySqlConnector 2.3.0 or later", warning, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -48,6 +49,6 @@ public sealed class MariaDbRecordingTests(TestMariaDb database)
         var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync($"INSERT INTO numbers VALUES ({call})"));
         sent.AssertExactly(0, Requests.Writing("orders"));
 
-        Assert.Equal(warns, sent.Content.Context.Warnings.Printed.Count > 0);
+        Assert.Equal(warns, sent.Parsed.RecordedAction.Warnings.Printed.Count > 0);
     }
 }

@@ -76,7 +76,7 @@ public sealed partial class ArchitectureTests
             .Where(path => !path.Contains("/obj/", StringComparison.Ordinal) && File.ReadAllText(path).Contains("OperatingSystem.Is", StringComparison.Ordinal))
             .Select(Path.GetFileName));
 
-    /// <summary>These are the ways in which .NET calls the library inside a call of the user (docs/design/hooks.md).</summary>
+    /// <summary>These are the ways in which .NET calls the library inside a call of the user; see <c>HookBoundary</c>.</summary>
     [Theory]
     [InlineData("AddActivityListener", "HookBoundary StartupHook")]
     [InlineData("IObserver<", "HookBoundary")]

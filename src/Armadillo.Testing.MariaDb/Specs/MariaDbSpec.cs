@@ -22,8 +22,8 @@ namespace Armadillo.Testing.MariaDb;
 /// <item><description>Option files such as <c>my.cnf</c> are not read. The default character set is <c>utf8mb4</c>.</description></item>
 /// <item><description>The kit keeps the password out of command lines, logs and kept directories.</description></item>
 /// <item><description>Committed data survives a kill of the server, but not a power failure.</description></item>
-/// <item><description>Named time zones are loaded after the start, so <c>default_time_zone</c> must be an offset such as
-/// <c>+02:00</c>. An installed server needs <see cref="LoadTimeZones"/>.</description></item>
+/// <item><description><c>default_time_zone</c> can be an offset or a name. Unless it is a name, an installed server has the named
+/// zones only with <see cref="LoadTimeZones"/>.</description></item>
 /// </list>
 /// </remarks>
 public sealed record MariaDbSpec : ITopologySpec

@@ -30,7 +30,8 @@ public sealed class RequestTests(SharedSeries<RequestTests.Bank> series) : IClas
         var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync("SELECT FROM pg_type"));
 
         sent.AssertAtMost(0);
-        Assert.Contains(sent.Content.Context.Warnings.Printed, text => text.Contains("'SELECT FROM pg_type'", StringComparison.Ordinal));
+        Assert.Contains(
+            sent.Parsed.RecordedAction.Warnings.Printed, text => text.Contains("'SELECT FROM pg_type'", StringComparison.Ordinal));
     });
 
     public sealed class Bank : ObservedBank

@@ -58,7 +58,8 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
         });
 
         sent.AssertNothingLeftOpen();
-        Assert.Equal(isKept, sent.Content.Context.Warnings.Printed.Any(text => text.Contains("worker may hold", StringComparison.Ordinal)));
+        Assert.Equal(
+            isKept, sent.Parsed.RecordedAction.Warnings.Printed.Any(text => text.Contains("worker may hold", StringComparison.Ordinal)));
     }
 
     [Fact]

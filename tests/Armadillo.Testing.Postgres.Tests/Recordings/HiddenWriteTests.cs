@@ -24,7 +24,7 @@ public sealed class HiddenWriteTests(TestDatabase database) : IClassFixture<Stri
         var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(sql));
 
         Assert.Equal(count, Assert.Single(sent).RowCount);
-        Assert.Equal(warns, sent.Content.Context.Warnings.Printed.Count > 0);
+        Assert.Equal(warns, sent.Parsed.RecordedAction.Warnings.Printed.Count > 0);
     }
 
     [Theory]
@@ -44,10 +44,10 @@ public sealed class HiddenWriteTests(TestDatabase database) : IClassFixture<Stri
         var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(write));
 
         sent.AssertExactly(1, Requests.Writing("orders"));
-        Assert.Empty(sent.Content.Context.Warnings.Printed);
+        Assert.Empty(sent.Parsed.RecordedAction.Warnings.Printed);
         var failure = Record.Exception(() => sent.AssertExactly(0, Requests.Writing("counters")));
 
-        var warns = sent.Content.Context.Warnings.Printed.Any(text => text.Contains("calls next_number()", StringComparison.Ordinal));
+        var warns = sent.Parsed.RecordedAction.Warnings.Printed.Any(text => text.Contains("calls next_number()", StringComparison.Ordinal));
         Assert.Equal(outcome, failure is RequestAssertionException ? "fails" : warns ? "warns" : "passes");
     }
 }

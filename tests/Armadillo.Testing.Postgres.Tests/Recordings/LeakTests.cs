@@ -48,7 +48,7 @@ public sealed class LeakTests(TestDatabase database) : IClassFixture<StrictShop>
         var sent = await database.RecordRequestsAsync(connection.OpenAsync);
         sent.AssertNothingLeftOpen();
 
-        Assert.Contains("a pool whose name", Assert.Single(sent.Content.Context.Warnings.Printed), StringComparison.Ordinal);
+        Assert.Contains("a pool whose name", Assert.Single(sent.Parsed.RecordedAction.Warnings.Printed), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -61,7 +61,7 @@ public sealed class OmissionTests(StrictShop shop, TestDatabase database) : ICla
         var sent = await database.RecordRequestsAsync(command.ExecuteScalarAsync);
 
         Assert.Equal(Query, Assert.Single(sent.Where(Requests.Reading())).Text);
-        Assert.DoesNotContain(sent.Content.Doubts, doubt => doubt.Text.Contains("driver", StringComparison.Ordinal));
+        Assert.DoesNotContain(sent.Parsed.Doubts, doubt => doubt.Text.Contains("driver", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class OmissionTests(StrictShop shop, TestDatabase database) : ICla
     {
         var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync("SELECT 1 FROM information_schema.routines LIMIT 1"));
 
-        Assert.Contains(sent.Content.Doubts, doubt => doubt.Text.Contains("information_schema.routines", StringComparison.Ordinal));
+        Assert.Contains(sent.Parsed.Doubts, doubt => doubt.Text.Contains("information_schema.routines", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -80,6 +80,6 @@ public sealed class OmissionTests(StrictShop shop, TestDatabase database) : ICla
         var sent = await database.RecordRequestsAsync(() => Task.WhenAll(database.ExecuteAsync(Order), other.ExecuteAsync(Order)));
 
         sent.AssertExactly(1);
-        Assert.Contains(sent.Content.Context.Warnings.Printed, warning => warning.Contains(other.Name, StringComparison.Ordinal));
+        Assert.Contains(sent.Parsed.RecordedAction.Warnings.Printed, warning => warning.Contains(other.Name, StringComparison.Ordinal));
     }
 }

@@ -146,8 +146,13 @@ public sealed record ProcessUsage(long MemoryBytes, TimeSpan ProcessorTime)
     private static Dictionary<string, long> ReadFields(int pid, ReadOnlySpan<byte> fileName)
     {
         // The status lists all groups of the user before the memory.
-        Span<byte> buffer = stackalloc byte[32 * 1024];
-        var length = ProcFile.Read(pid, fileName, buffer);
+        Span<byte> buffer = stackalloc byte[8 * 1024];
+        int length;
+        while ((length = ProcFile.Read(pid, fileName, buffer)) == buffer.Length)
+        {
+            buffer = new byte[buffer.Length * 4];
+        }
+
         var fields = new Dictionary<string, long>(StringComparer.Ordinal);
         foreach (var line in Encoding.ASCII.GetString(buffer[..Math.Max(0, length)]).Split('\n'))
         {

@@ -19,7 +19,7 @@ internal sealed class FixtureServers(FixtureDefinition definition)
     private TestBed? _testBed;
     private StartAttempt? _attempt;
 
-    /// <summary>The request that has got the test bed, and its member; null for <see cref="SharingMode.Private"/>.</summary>
+    /// <summary>The request that has got the test bed, and its member; null if the fixture has started its own servers.</summary>
     private (PoolRequest Request, PooledTestBed Member)? _pooled;
 
     /// <summary>Null until the servers run, and again when they have been released.</summary>
@@ -188,7 +188,7 @@ internal sealed class FixtureServers(FixtureDefinition definition)
         }
         else
         {
-            // Other classes need not wait for an application, whose startup fills no cache.
+            // The pool grows only after a member has filled the caches. An application's startup fills none, so nobody waits for it.
             Pool.NotePrepared(member);
             Handover = new ServerHandover(Run!, plan, member, request.Class);
             if (Handover.IsTakenOver && !await Handover.TryTakeAsync(cancellationToken).ConfigureAwait(false))
@@ -321,10 +321,12 @@ internal sealed class FixtureServers(FixtureDefinition definition)
         await testBed.Topology.Parts.HeldFailurePoints.ConfirmAsync(owner: null, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Why a plan was given up. Both reasons show only when the pool has handed out a test bed.</summary>
+    /// <summary>Why a plan was given up. Only a plan that uses the pool can have a setback.</summary>
     private abstract record Setback
     {
-        /// <summary>The test bed has failed, or could not be taken over from its last fixture. The same decision is tried again.</summary>
+        /// <summary>
+        /// An additional test bed of the pool has failed to start, or the chosen one could not be taken over. The fixture asks again.
+        /// </summary>
         public sealed record TestBedIsGone : Setback;
 
         /// <summary>

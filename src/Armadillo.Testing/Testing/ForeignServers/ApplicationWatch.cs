@@ -126,7 +126,7 @@ public sealed class ApplicationWatch
         _hasEnded = true;
         UnusedServers.NoteUsedLinks();
 
-        // A test that disposes a copy or its own fixture is judged afterwards.
+        // Findings must outlive the application, because a test that disposes it collects them only at its end.
         if (_foreignServers.Findings.Count == 0 || !_testBed.Reports.HasTests)
         {
             Remove();

@@ -79,7 +79,7 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, TestOptions o
     /// <inheritdoc cref="ApplicationWatch.ThrowIfRefused"/>
     public void ThrowIfRefused()
     {
-        if (_findings.Find(IsForbidden) is { } finding)
+        if (_findings.Find(MustRefuse) is { } finding)
         {
             throw CreateRefusal(finding);
         }
@@ -88,7 +88,8 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, TestOptions o
     private static InvalidOperationException CreateRefusal(ForeignUse use) =>
         HookBoundary.AsRefusal(new InvalidOperationException(use.Message));
 
-    private bool IsForbidden(ForeignUse use) => options.FailOnForeignServers && !use.IsTestServer;
+    /// <summary>The server of another fixture is not refused, but its use still fails the test at its end.</summary>
+    private bool MustRefuse(ForeignUse use) => options.FailOnForeignServers && !use.IsTestServer;
 
     private void Report(ForeignUse use, bool canRefuse)
     {
@@ -97,7 +98,7 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, TestOptions o
             warn(use.Message);
         }
 
-        if (canRefuse && IsForbidden(use))
+        if (canRefuse && MustRefuse(use))
         {
             throw CreateRefusal(use);
         }

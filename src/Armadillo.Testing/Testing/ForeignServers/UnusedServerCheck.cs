@@ -6,7 +6,7 @@ namespace Armadillo.Testing.ForeignServers;
 /// </summary>
 /// <param name="application">Identifies the application across fixtures.</param>
 /// <param name="fixtureName">The name of its fixture.</param>
-/// <param name="servers">The servers of that fixture, before the application starts.</param>
+/// <param name="servers">The servers of that fixture. Create the check before the application starts.</param>
 /// <param name="uses">Null without an adapter.</param>
 /// <param name="isCopy">See <see cref="ApplicationWatch.IsCopy"/>.</param>
 internal sealed class UnusedServerCheck(Type application, string fixtureName, List<FixtureServer> servers, ServerUses? uses, bool isCopy)
@@ -59,7 +59,7 @@ internal sealed class UnusedServerCheck(Type application, string fixtureName, Li
 
     /// <summary>
     /// Returns the servers that have had no client, although the same application has connected to theirs in other fixtures. A static field
-    /// may then hold the first client. Servers whose driver traces its commands are left out, because the other check finds that case.
+    /// may then hold the first client. Where the driver traces its commands, <see cref="ForeignServerCheck"/> finds that instead.
     /// </summary>
     public IEnumerable<string> FindServersUsedOnlyElsewhere() =>
         from server in servers

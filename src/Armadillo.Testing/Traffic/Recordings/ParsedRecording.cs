@@ -10,7 +10,9 @@ namespace Armadillo.Testing.Recordings;
 internal sealed record ParsedRecording(
     List<SentRequest> Entries, IReadOnlyCollection<string> UnattributedServers, RecordedAction RecordedAction)
 {
-    /// <summary>The reasons why the entries may be incomplete. An assertion warns of them, or fails if the recording is strict.</summary>
+    /// <summary>
+    /// The reasons why the entries may be incomplete. An assertion warns of them. In a strict recording, those with <c>CanFail</c> fail it.
+    /// </summary>
     public required IReadOnlyList<RecordingDoubt> Doubts { get; init; }
 
     /// <summary>The entries of the transactions that the action has left open.</summary>

@@ -20,7 +20,10 @@ public sealed class RecordingOptions
     /// </summary>
     public bool DetectPipelining { get; init; }
 
-    /// <summary>The most statements that may arrive, including background work. Must be positive. Default: 200,000.</summary>
+    /// <summary>
+    /// The most statements that may arrive, including background work. If more arrive, reading the recording throws. Must be positive.
+    /// Default: 200,000.
+    /// </summary>
     public int MaxCount
     {
         get;

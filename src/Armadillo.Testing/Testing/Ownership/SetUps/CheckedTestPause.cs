@@ -4,16 +4,15 @@ using Armadillo.Testing.TestBeds;
 namespace Armadillo.Testing.Ownership;
 
 /// <summary>
-/// Keeps the tests that are checked for leftovers from running beside one set-up or teardown. On servers without a reset, that check
-/// removes what has appeared during a test, and could take an item of the set-up for a leftover.
+/// Keeps the tests that are checked for leftovers from running beside one set-up or teardown, so that their check stays complete. Beside a
+/// set-up, the check cannot tell whose a new item is, so it removes only what the test was seen to create, and keeps the rest.
 /// </summary>
 /// <remarks>
-/// A checked test needs exclusive access to its test bed, so the set-up pauses those tests by holding shared access. Other set-ups, and
-/// tests with isolated resources, still run.
+/// Only servers without a reset need this. A checked test needs exclusive access to its test bed, so the set-up pauses those tests by
+/// holding shared access. Other set-ups, and tests with isolated resources, still run.
 /// <para>
 /// The pause is a best effort, because a test and a set-up may be waiting for each other through a lock of the user. The set-up waits only
-/// for <see cref="GetTimeLimit"/>, and the pause ends after that time too. Without a pause, the items of the set-up are still safe: it is
-/// registered as a visitor of the topology, and the check then removes only what the test was seen to create.
+/// for <see cref="GetTimeLimit"/>, and the pause ends after that time too. The items of the set-up are safe with or without a pause.
 /// </para>
 /// </remarks>
 internal sealed class CheckedTestPause

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Armadillo.Testing.ArangoDb;
 using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Tool;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;

@@ -47,10 +47,10 @@ internal sealed partial record ExampleCopy(string Location, string Page, string 
     }
 
     private static IEnumerable<ExampleCopy> ReadProjects(string folder, string pattern) =>
-        from project in Directory.GetDirectories(Path.Combine(Documentation.Page.Repository, folder), pattern)
+        from project in Directory.GetDirectories(Path.Combine(Tests.Page.Repository, folder), pattern)
         from file in Directory.GetFiles(project, "*.cs", SearchOption.AllDirectories)
         where Path.GetRelativePath(project, file).Split(Path.DirectorySeparatorChar)[0] is not ("bin" or "obj")
-        from copy in Parse(Path.GetRelativePath(Documentation.Page.Repository, file), File.ReadAllText(file))
+        from copy in Parse(Path.GetRelativePath(Tests.Page.Repository, file), File.ReadAllText(file))
         select copy;
 
     /// <summary>Follows names, not symbols: it finds an example that no test uses, and proves nothing about branches.</summary>

@@ -272,8 +272,9 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         string.Concat(Enumerable.Range(0, 60).Select(number => $"CREATE TABLE t{number} (id int PRIMARY KEY AUTO_INCREMENT);"))
             + "INSERT INTO t0 VALUES (); CREATE PROCEDURE widen() ALTER TABLE t2 ADD name text"))
     {
+        /// <summary>With this limit, the reset must split its query for the unchanged tables.</summary>
         protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-            spec with { Executable = Prerequisites.MySqlServer, LoadTimeZones = false };
+            spec with { Executable = Prerequisites.MySqlServer, LoadTimeZones = false, Arguments = ["--max-allowed-packet=8192"] };
     }
 
     [ObserveConnections]

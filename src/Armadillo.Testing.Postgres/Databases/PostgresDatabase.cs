@@ -172,7 +172,7 @@ public class PostgresDatabase : IRecordableResource
 
     private int PooledPort => _pooledPort ?? throw new InvalidOperationException("PgBouncer is not running in front of this server. Set PgBouncer to true in the spec.");
 
-    /// <summary>Runs a statement.</summary>
+    /// <summary>Runs a statement, or several if there are no parameters.</summary>
     /// <param name="sql">The statement, with <c>$1</c> for the first parameter.</param>
     /// <param name="parameters">The parameters. Default: none.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>

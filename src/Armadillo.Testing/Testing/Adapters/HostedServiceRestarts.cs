@@ -13,7 +13,7 @@ public static class HostedServiceRestarts
 
     /// <summary>
     /// Restarts one hosted service at each reset of a fixture. A service that was registered by its type is recreated, which clears state
-    /// such as the position of a poller.
+    /// such as the position of a poller. For one that was registered with a factory, the factory is called again.
     /// </summary>
     /// <typeparam name="TService">The hosted service.</typeparam>
     /// <param name="services">The application's services, after it has registered the hosted service.</param>

@@ -61,7 +61,7 @@ internal sealed class PointCallers : IDisposable
             if (!_isForOneAction && !_hasHitOutsideOfWorkers && !_tracker.HasMissedCommand)
             {
                 return "was hit only by background work of an application, which no HTTP request has started. If it is meant for a call "
-                    + "of the test, pass that call to SetDuringAsync.";
+                    + "of the test, pass that call to SetDuringAsync. If it is meant for that work, add AllowNoEffect() to its action.";
             }
 
             return null;

@@ -151,19 +151,7 @@ public sealed class SingleServerTests : IAsyncLifetime
 
     [Fact]
     [Slow]
-    public async Task A_request_to_a_suspended_server_fails_with_its_name_and_state()
-    {
-        await using var single = await _lab.Starter.StartAsync(Lab.SingleServer);
-        await single.Server.SuspendAsync();
-
-        var error = await Assert.ThrowsAsync<ArangoRequestException>(() => single.Server.GetAsync("/_api/version"));
-
-        Assert.StartsWith("GET /_api/version at single-1 got no answer within 15 s. single-1 is suspended; it answers again after ResumeAsync.", error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [Slow]
-    public async Task TimeoutMultiplier_applies_to_requests()
+    public async Task A_request_to_a_suspended_server_fails_after_the_multiplied_timeout_with_its_name_and_state()
     {
         await using var hurried = new Lab(timeoutMultiplier: 0.1);
         await using var single = await hurried.Starter.StartAsync(Lab.SingleServer with { StartTimeout = TimeSpan.FromMinutes(10) });
@@ -171,7 +159,10 @@ public sealed class SingleServerTests : IAsyncLifetime
 
         var error = await Assert.ThrowsAsync<ArangoRequestException>(() => single.Server.GetAsync("/_api/version"));
 
-        Assert.StartsWith("GET /_api/version at single-1 got no answer within 1.5 s.", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "GET /_api/version at single-1 got no answer within 1.5 s. single-1 is suspended; it answers again after ResumeAsync.",
+            error.Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]

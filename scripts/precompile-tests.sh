@@ -15,9 +15,11 @@ compiler=$(dotnet msbuild src/Armadillo.Testing -t:_FindReadyToRunCompiler -getP
 mapfile -t frameworks < <(dotnet --list-runtimes | sed -nE 's|^(\S+) (10\.\S+) \[(.*)\]$|-r:\3/\2/*.dll|p' | tac)
 
 # Prints the checksum, size and path of each assembly. Wine runs the excluded projects, and cannot load code for Linux.
+# The excluded assemblies are large dependencies of which the tests run almost nothing.
 list_assemblies() {
   find tests samples emulator/tests -regex '.*/bin/Release/net10\.0/[^/]*\.dll' -links 1 \
-    ! -path '*.Windows.*' ! -path 'samples/ClusterTour/*' -exec cksum {} +
+    ! -path '*.Windows.*' ! -path 'samples/ClusterTour/*' \
+    ! -name SharpCompress.dll ! -name Docker.DotNet.dll ! -name Microsoft.ApplicationInsights.dll -exec cksum {} +
 }
 
 # Succeeds if packing has compiled exactly this assembly, and prints the path of its image.

@@ -33,6 +33,7 @@ public sealed class StartAdmissionTests : IAsyncLifetime
     public Task DisposeAsync() => _classes.DisposeAsync().AsTask();
 
     [Fact]
+    [Slow]
     public async Task Sixteen_parallel_classes_stay_within_the_memory()
     {
         await Task.WhenAll(Enumerable.Range(0, 16).Select(async number =>

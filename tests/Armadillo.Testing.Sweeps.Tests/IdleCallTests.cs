@@ -106,6 +106,27 @@ public sealed class IdleCallTests
         Assert.True(Learn(["||do=poll"]).Contains(early, _ok));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_recording_holds_the_call_of_an_action_after_and_during_a_poll_of_its_path(bool hasPollEnded)
+    {
+        var poll = Call("||do=poll") with { IsSwept = true };
+        var call = Call("||do=send") with { Id = 2, Connection = 2, IsSwept = true };
+        var setting = new EffectSetting(new SweepTiming(), Learn(["||do=poll"]), "web", IsCrash: true);
+        var scheduler = new RecordingScheduler(setting, [new EffectId("partner", call.Pattern.Name, 1)]);
+        scheduler.Handle(new SweepEvent.RunStarted());
+        scheduler.Handle(new SweepEvent.RequestArrived(poll));
+        if (hasPollEnded)
+        {
+            scheduler.Handle(new SweepEvent.ResponseArrived(poll, _ok));
+        }
+
+        var commands = scheduler.Handle(new SweepEvent.RequestArrived(call));
+
+        Assert.Contains(new SweepCommand.Hold(call.Id), commands);
+    }
+
     [Fact]
     public void Event_logs_lack_the_content_of_a_call()
     {

@@ -6,28 +6,25 @@ namespace Armadillo.Testing.ArangoDb.Tests.Agency;
 
 /// <summary>Clients write, increment and watch while the leader is killed, suspended and isolated. The agency's log must match their results.</summary>
 [Slow]
-public sealed class LostLeaderTests : IAsyncLifetime
+public sealed class LostLeaderTests
 {
     private static readonly AgencyPath Items = "testing/items";
     private static readonly AgencyPath Counter = "testing/counter";
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
 
-    /// <summary>On a busy machine, an agency may take long to elect a leader.</summary>
-    private readonly Lab _lab = new(timeoutMultiplier: 5);
     private readonly ConcurrentQueue<string> _acknowledged = new();
     private readonly ConcurrentQueue<string> _writeErrors = new();
     private int _increments;
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync() => _lab.DisposeAsync().AsTask();
 
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
     public async Task Each_acknowledged_write_is_applied_and_observed_exactly_once(int agents)
     {
-        await using var arango = await _lab.Starter.StartAsync(Lab.Agency with { Agents = agents, AllowLinkFaults = agents > 1 });
+        // On a busy machine, an election may take long. A single agent has none, and there the test waits for a request to time out.
+        await using var lab = new Lab(timeoutMultiplier: agents > 1 ? 5 : 1);
+        await using var arango = await lab.Starter.StartAsync(
+            Lab.Agency with { Agents = agents, AllowLinkFaults = agents > 1, AgencyTimeout = WaitTimeout });
         var agency = arango.Agency;
         await agency.SetAsync(Items, new JsonArray());
         await agency.SetAsync(Counter, 0);

@@ -7,8 +7,9 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 images=artifacts/precompiled
 
-# With fewer copies, compiling all methods costs more than it saves.
+# With fewer copies, compiling all methods costs more than it saves, unless the tests start those copies many times.
 min_copies=9
+often_started='/(armadillo|System[.]CommandLine|xunit[.]v3[.](common|core|runner.*)|nunit[.]framework)[.]dll$'
 
 compiler=$(dotnet msbuild src/Armadillo.Testing -t:_FindReadyToRunCompiler -getProperty:_ReadyToRunCompiler | tail -1)
 [ -x "$compiler" ] || exit 0
@@ -38,7 +39,7 @@ while read -r key paths; do
   image=$images/$key/${copies[0]##*/}
   if [[ $image == */Armadillo.* ]] && packed=$(find_packed_image "${copies[0]}"); then
     install -D -m 644 "$packed" "$image"
-  elif [ ${#copies[@]} -lt $min_copies ]; then
+  elif [ ${#copies[@]} -lt $min_copies ] && ! [[ $image =~ $often_started && ${#copies[@]} -gt 1 ]]; then
     continue
   elif ! { mkdir "$images/$key" && "$compiler" "${copies[0]}" -o "$image" "${frameworks[@]}" "-r:${copies[0]%/*}/*.dll"; } \
     > "$images/$key.log" 2>&1; then

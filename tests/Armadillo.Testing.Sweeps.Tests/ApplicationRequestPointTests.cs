@@ -48,7 +48,7 @@ public sealed class ProcessRequestPointTests(BusyShop shop, TestDatabase databas
         Assert.Equal(0, await database.CountAsync("orders"));
         var point = await shop["db"].FailurePoints.SetAsync(Requests.Writing("lines"), Fail.Pause);
 
-        _ = shop["web"].HttpClient.PostAsync($"/save?round={round}", CancellationToken.None);
+        _ = shop["twin"].HttpClient.PostAsync($"/save?round={round}", CancellationToken.None);
 
         await point.WaitForHitAsync();
     }

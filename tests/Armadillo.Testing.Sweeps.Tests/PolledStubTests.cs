@@ -9,7 +9,7 @@ namespace Armadillo.Testing.Sweeps.Tests;
 
 /// <summary>A database, and a stub that accepts every call.</summary>
 [ObserveConnections]
-public sealed class QueueStub() : SystemFixture(Schema.Database, new CallbackServerSpec("queue", StartStubAsync))
+public sealed class QueueStub() : ForegroundSystem(Schema.Database, new CallbackServerSpec("queue", StartStubAsync))
 {
     private static async Task<StartedServer> StartStubAsync(CancellationToken cancellationToken)
     {
@@ -24,7 +24,8 @@ public sealed class QueueStub() : SystemFixture(Schema.Database, new CallbackSer
 }
 
 /// <summary>As with SQS, the polls of a consumer and the message of the action are all <c>POST /</c>.</summary>
-public sealed class PolledStubTests(QueueStub system, TestDatabase database) : IClassFixture<QueueStub>, IAsyncLifetime, IDisposable
+[Collection(nameof(QueueStub))]
+public sealed class PolledStubTests(QueueStub system, TestDatabase database) : IAsyncLifetime, IDisposable
 {
     private static readonly SweepOptions _options = new() { RecoveryTimeout = TimeSpan.Zero };
 

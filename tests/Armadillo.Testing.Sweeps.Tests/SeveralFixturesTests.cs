@@ -9,8 +9,8 @@ namespace Armadillo.Testing.Sweeps.Tests;
 public sealed class BalanceCache() : ForegroundSystem(new RedisSpec { Name = "db" });
 
 /// <summary>Sweeps actions whose servers are in two fixtures.</summary>
-public sealed class SeveralFixturesTests(Ledger ledger, BalanceCache cache)
-    : IClassFixture<Ledger>, IClassFixture<BalanceCache>, IDisposable
+[Collection(nameof(Ledger))]
+public sealed class SeveralFixturesTests(Ledger ledger, BalanceCache cache) : IClassFixture<BalanceCache>, IDisposable
 {
     private readonly NpgsqlDataSource _database = NpgsqlDataSource.Create(ledger["db"].Access["connectionString"]);
     private readonly ConnectionMultiplexer _redis = ConnectionMultiplexer.Connect(cache["db"].Access["connectionString"]);

@@ -46,7 +46,7 @@ public static class Schema
 }
 
 /// <summary>The application as a process. Its spec turns the observation on.</summary>
-public sealed class Shop() : SystemFixture(Schema.Database, Schema.Application("web") with { ObserveConnections = true });
+public sealed class Shop() : ForegroundSystem(Schema.Database, Schema.Application("web") with { ObserveConnections = true });
 
 /// <summary>Two instances of the application. The first has a heartbeat and polls.</summary>
 [ObserveConnections]
@@ -63,7 +63,7 @@ public sealed class Worker() : SystemFixture(
 
 /// <summary>The application that writes a row at each start.</summary>
 [ObserveConnections]
-public sealed class StartingShop() : SystemFixture(
+public sealed class StartingShop() : ForegroundSystem(
     Schema.Database,
     Schema.Application("web") with { Environment = new() { ["Db"] = "{db:connectionString}", ["Registers"] = "on" } });
 
@@ -74,7 +74,7 @@ public sealed class Messenger() : SystemFixture(
 
 /// <summary>The servers of an application in the test process.</summary>
 [ObserveConnections]
-public sealed class Backend() : SystemFixture(Schema.Database, Schema.Application("payments"))
+public sealed class Backend() : ForegroundSystem(Schema.Database, Schema.Application("payments"))
 {
     public WebApplicationFactory<Store> CreateFactory() => new WebApplicationFactory<Store>().WithWebHostBuilder(host => host
         .UseSetting("Db", this["db"].Access["connectionString"])
@@ -91,9 +91,21 @@ public abstract class ForegroundSystem(params ITopologySpec[] servers) : SystemF
 [ObserveConnections]
 public sealed class Ledger() : ForegroundSystem(Schema.Database);
 
+/// <summary>Also has a table with a trigger, and one that the reset leaves alone.</summary>
 [ObserveConnections]
-public sealed class Stores() : ForegroundSystem(
-    Schema.Database with { Password = Password, ExcludeFromReset = ["heartbeats"] }, new RedisSpec { Name = "cache" })
+public sealed class Bookings() : ForegroundSystem(
+    Schema.Database with { Migrations = [.. Schema.Database.Migrations, SqlMigration.FromSql(Tags)], ExcludeFromReset = ["heartbeats"] })
+{
+    private const string Tags = """
+        CREATE TABLE tags (id serial PRIMARY KEY, name text UNIQUE, token uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT now());
+        CREATE TABLE history (tag_id int REFERENCES tags);
+        CREATE FUNCTION remember() RETURNS trigger AS 'BEGIN INSERT INTO history VALUES (NEW.id); RETURN NEW; END' LANGUAGE plpgsql;
+        CREATE TRIGGER remember AFTER INSERT ON tags FOR EACH ROW EXECUTE FUNCTION remember();
+        """;
+}
+
+[ObserveConnections]
+public sealed class Stores() : ForegroundSystem(Schema.Database with { Password = Password }, new RedisSpec { Name = "cache" })
 {
     public const string Password = "Quiet-Meadow-Lantern-17";
 }
@@ -117,6 +129,15 @@ public sealed class WithMessenger : ICollectionFixture<Messenger>;
 
 [CollectionDefinition(nameof(Backend))]
 public sealed class WithBackend : ICollectionFixture<Backend>;
+
+[CollectionDefinition(nameof(Ledger))]
+public sealed class WithLedger : ICollectionFixture<Ledger>;
+
+[CollectionDefinition(nameof(Bookings))]
+public sealed class WithBookings : ICollectionFixture<Bookings>;
+
+[CollectionDefinition(nameof(QueueStub))]
+public sealed class WithQueueStub : ICollectionFixture<QueueStub>;
 
 [CollectionDefinition(nameof(Stores))]
 public sealed class WithStores : ICollectionFixture<Stores>;

@@ -7,7 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Armadillo.Testing.Sweeps.Tests.CallSites;
 
 /// <summary>Applications with EF Core. No connection is pooled, so each operation awaits before it sends.</summary>
-public sealed class HandlerLineTests(QueueStub system) : IClassFixture<QueueStub>
+[Collection(nameof(QueueStub))]
+public sealed class HandlerLineTests(QueueStub system)
 {
     private readonly SentLines _lines = new(system);
 

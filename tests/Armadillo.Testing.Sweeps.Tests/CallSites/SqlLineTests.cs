@@ -182,8 +182,8 @@ public sealed class MariaDbLineTests(Maria maria) : SqlLineTests(maria, text => 
     });
 }
 
-public sealed class PostgresLineTests(QueueStub system)
-    : SqlLineTests(system, text => NpgsqlDataSource.Create(text)), IClassFixture<QueueStub>
+[Collection(nameof(QueueStub))]
+public sealed class PostgresLineTests(QueueStub system) : SqlLineTests(system, text => NpgsqlDataSource.Create(text))
 {
     [Fact]
     public async Task A_race_shows_the_lines_of_both_actions_and_none_of_the_invariant()

@@ -3,18 +3,15 @@ using Microsoft.EntityFrameworkCore;
 namespace Armadillo.Testing.Sweeps.Tests.Diagnoses;
 
 [Needs("postgres")]
-public sealed class SpellingTests(Ledger system) : IClassFixture<Ledger>
+[Collection(nameof(Ledger))]
+public sealed class SpellingTests(Ledger system)
 {
-    [Theory]
-    [InlineData("TagWith")]
-    [InlineData("TagWithCallSite")]
-    [InlineData("a comment")]
-    [InlineData("80 columns")]
-    public async Task A_lost_update_has_its_kind_and_its_fix_however_the_read_is_spelled(string spelling)
+    [Fact]
+    public async Task A_lost_update_has_its_kind_and_its_fix_although_the_read_has_tags_a_comment_and_80_columns()
     {
         var options = new DbContextOptionsBuilder().UseNpgsql(system["db"].Access["connectionString"]).Options;
         var columns = Enumerable.Range(0, 80).Select(number => $"balance AS one_of_the_many_columns_{number}");
-        var wide = $"SELECT {string.Join(", ", columns)}, id, balance FROM accounts WHERE id = 1";
+        var wide = $"SELECT {string.Join(", ", columns)}, id, balance -- all\nFROM accounts WHERE id = 1";
 
         var failure = await Assert.ThrowsAsync<SweepException>(
             () => system.SweepRacesAsync(DepositAsync, new RaceOptions { FreeRuns = 0 }));
@@ -25,13 +22,7 @@ public sealed class SpellingTests(Ledger system) : IClassFixture<Ledger>
         async Task DepositAsync(CancellationToken token)
         {
             await using var ledger = new CallSites.Ledger(options);
-            var query = spelling switch
-            {
-                "TagWith" => ledger.Accounts.TagWith("the account's balance").Where(account => account.Id == 1),
-                "TagWithCallSite" => ledger.Accounts.TagWithCallSite().Where(account => account.Id == 1),
-                "a comment" => ledger.Accounts.FromSqlRaw("SELECT id, balance -- both\nFROM accounts WHERE id = 1"),
-                _ => ledger.Accounts.FromSqlRaw(wide),
-            };
+            var query = ledger.Accounts.FromSqlRaw(wide).TagWith("the account's balance").TagWithCallSite();
             (await query.ToListAsync(token))[0].Balance += 10;
             await ledger.SaveChangesAsync(token);
         }

@@ -33,12 +33,10 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
     }
 
     [Fact]
-    public async Task One_point_can_be_tried_alone_and_an_unknown_one_is_refused_with_the_list()
+    public async Task An_unknown_point_is_refused_with_the_list()
     {
-        var points = await SweepAsync("/two-inserts", Options with { Only = "after SELECT add_line()" });
         var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync("/two-inserts", Options with { Only = "after DELETE x" }));
 
-        Assert.Equal(["after SELECT add_line()"], points);
         Assert.EndsWith(
             "It passes:\n  - without INSERT orders\n  - after INSERT orders\n  - after SELECT add_line()",
             failure.Message,
@@ -99,20 +97,15 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
 
     [Fact]
     [Slow]
-    public async Task Without_an_invariant_half_done_work_is_found_and_so_is_a_repetition_that_stores_twice()
+    public async Task Without_an_invariant_a_repetition_that_stores_twice_is_found()
     {
-        var options = Options with { Only = "after INSERT orders" };
         var repeating = Options with { Only = "after COMMIT (INSERT lines, INSERT orders)", CallerRepeats = true };
 
-        var half = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/two-inserts"), options));
-        var twice = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/transaction"), repeating));
+        var twice = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(
+            shop["web"], token => shop["web"].HttpClient.PostAsync("/transaction", new StringContent(""), token), repeating));
 
-        Assert.Matches(@"\AWrites to .* without one transaction: lines lacks 1 row\nWrong data after a crash of web", half.Message);
         Assert.Matches(@"\AWrite to (lines|orders) that a retry repeats: \1 has 1 row too many\n", twice.Message);
-        Assert.Contains("Missing from a complete run: lines", half.Message, StringComparison.Ordinal);
         Assert.Matches(@"but found  written to orders \(id=\*\d\)", twice.Message);
-
-        Func<CancellationToken, Task> Post(string path) => token => shop["web"].HttpClient.PostAsync(path, new StringContent(""), token);
     }
 
     private Task<IReadOnlyList<string>> SweepAsync(string path, SweepOptions options) => shop.SweepAsync(

@@ -7,7 +7,7 @@ public sealed class LateRepairTests
     private const string Advice = "for a repair, and saw no request";
 
     [Fact]
-    public async Task A_repair_is_awaited_although_the_application_looks_idle_and_was_silent_in_an_earlier_sweep()
+    public async Task Half_done_work_is_found_and_a_repair_is_awaited_although_the_application_looks_idle_and_was_silent_before()
     {
         await using var shop = new RepairingShop();
         await shop.StartAsync();
@@ -18,6 +18,8 @@ public sealed class LateRepairTests
             web, token => web.HttpClient.PostAsync("/two-inserts", token), options with { RecoveryTimeout = TimeSpan.FromSeconds(2) }));
         var points = await shop.SweepAsync(web, token => web.HttpClient.PostAsync("/journal", token), options);
 
+        Assert.Matches(@"\AWrites to .* without one transaction: lines lacks 1 row\nWrong data after a crash of web", failure.Message);
+        Assert.Contains("Missing from a complete run: lines", failure.Message, StringComparison.Ordinal);
         Assert.Contains(Advice, failure.Message, StringComparison.Ordinal);
         Assert.Equal(["after INSERT orders"], points);
     }
@@ -50,7 +52,7 @@ public sealed class LateRepairTests
     }
 
     [ObserveConnections]
-    private sealed class RepairingShop() : SystemFixture(
+    private sealed class RepairingShop() : ForegroundSystem(
         Schema.Database,
         Schema.Application("web") with { Environment = new() { ["Db"] = "{db:connectionString}", ["Journal"] = "{data}/journal" } });
 }

@@ -34,17 +34,6 @@ public sealed class LostResponseTests(Backend backend, TestDatabase database)
         Assert.Equal(["after POST /charges"], points);
     }
 
-    [Fact]
-    public async Task The_responses_to_an_application_in_another_process_can_be_lost_too()
-    {
-        var payments = backend["payments"];
-
-        var failure = await Assert.ThrowsAsync<SweepException>(() => backend.SweepLostResponsesAsync(
-            token => payments.HttpClient.PostAsync("/save", token), _ => AssertOneAsync("orders"), _options, payments));
-
-        Assert.Contains("✖ payments loses its connection to db", failure.Message, StringComparison.Ordinal);
-    }
-
     private async Task<IReadOnlyList<string>> SweepAsync(string path, string table)
     {
         await using var factory = backend.CreateFactory();
@@ -86,17 +75,19 @@ public sealed class SweepLimitTests(Stores stores, RedisServer cache)
     }
 
     [Fact]
-    public async Task A_sweep_without_an_effect_or_with_a_broken_invariant_proves_nothing()
+    public async Task A_sweep_without_an_effect_or_with_a_broken_invariant_proves_nothing_and_quotes_the_assertion_on_one_line()
     {
         var reading = await Assert.ThrowsAsync<SweepException>(
             () => stores.SweepLostResponsesAsync(_ => cache.ExecuteAsync("GET", "key"), _ => Task.CompletedTask));
         var broken = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
             _ => Task.CompletedTask,
-            _ => throw new InvalidOperationException("never"),
+            async _ => Assert.Equal("PING", await cache.ExecuteAsync("PING")),
             new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
 
         Assert.StartsWith("The action had no lasting effect", reading.Message, StringComparison.Ordinal);
-        Assert.Equal("The invariant is broken even without a failure: never", broken.Message);
+        Assert.Equal(
+            "The invariant is broken even without a failure: Assert.Equal() Failure: Strings differ Expected: \"PING\" Actual:   \"PONG\"",
+            broken.Message);
         Assert.Empty(reading.BrokenPoints.Concat(broken.BrokenPoints));
     }
 
@@ -113,33 +104,6 @@ public sealed class SweepLimitTests(Stores stores, RedisServer cache)
     }
 
     [Fact]
-    public async Task A_statement_that_is_repeated_on_a_new_connection_stores_half_of_its_transaction()
-    {
-        var connectionString = $"{stores["db"].Access["connectionString"]};Pooling=false";
-        string[] transfer =
-            ["BEGIN", "UPDATE accounts SET balance = 90 WHERE id = 1", "UPDATE accounts SET balance = 110 WHERE id = 2", "COMMIT"];
-
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
-            async token =>
-            {
-                await using var connection = new Npgsql.NpgsqlConnection(connectionString);
-                await connection.OpenAsync(token);
-                foreach (var sql in transfer)
-                {
-                    await using var command = new Npgsql.NpgsqlCommand(sql, connection);
-                    if (await Record.ExceptionAsync(() => command.ExecuteNonQueryAsync(token)) is not null)
-                    {
-                        await connection.OpenAsync(token);
-                        await command.ExecuteNonQueryAsync(token);
-                    }
-                }
-            },
-            new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
-
-        Assert.Equal(["during UPDATE accounts #2", "without COMMIT (UPDATE accounts)"], failure.BrokenPoints);
-    }
-
-    [Fact]
     public async Task A_second_recording_that_fails_points_to_the_memory_of_the_application()
     {
         var runs = 0;
@@ -149,16 +113,5 @@ public sealed class SweepLimitTests(Stores stores, RedisServer cache)
             _ => Task.CompletedTask));
 
         Assert.Contains("seen before. The first run was correct, so the application", failure.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_failed_assertion_is_quoted_on_one_line()
-    {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
-            _ => Task.CompletedTask,
-            async _ => Assert.Equal("PING", await cache.ExecuteAsync("PING")),
-            new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
-
-        Assert.EndsWith("Strings differ Expected: \"PING\" Actual:   \"PONG\"", failure.Message, StringComparison.Ordinal);
     }
 }

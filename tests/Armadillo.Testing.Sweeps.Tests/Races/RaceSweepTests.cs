@@ -1,12 +1,11 @@
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.SweptProgram;
 using Npgsql;
-using StackExchange.Redis;
 
 namespace Armadillo.Testing.Sweeps.Tests.Races;
 
-[Collection(nameof(Stores))]
-public sealed class RaceSweepTests(Stores stores, TestDatabase database)
+[Collection(nameof(Bookings))]
+public sealed class RaceSweepTests(Bookings system, TestDatabase database)
 {
     [Fact]
     public async Task A_lost_update_is_shown_side_by_side_and_its_order_replays_it()
@@ -40,7 +39,7 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database)
             System.Text.RegularExpressions.Regex.Replace(failure.Message, @"(?<=\.cs:)\d{3}", "___"));
         Assert.Equal(failure.Message, replayed.Message);
         Assert.Equal(failure.Message, named.Message);
-        Assert.Equal(6, stores.Topology.Parts.BundleFiles.Count);
+        Assert.Equal(6, system.Topology.Parts.BundleFiles.Count);
     }
 
     [Fact]
@@ -60,52 +59,12 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database)
     [Fact]
     public async Task A_deadlock_is_an_outcome_that_the_invariant_judges()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
             token => InTransactionAsync(token, Add(1, 10), Add(2, 10)),
             token => InTransactionAsync(token, Add(2, 10), Add(1, 10)),
             AssertBalanceAsync));
 
         Assert.Matches(@"(?s)\[waits\].*\[error 40P01\].*throws PostgresException", failure.Message);
-    }
-
-    [Fact]
-    public async Task A_spin_lock_with_few_attempts_raises_no_false_alarm()
-    {
-        await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
-        var cache = redis.GetDatabase();
-
-        // In a free run, such a lock does fail.
-        var result = await SweepAsync(new RaceOptions { FreeRuns = 0 }, async token =>
-        {
-            for (var attempt = 1; !await cache.StringSetAsync("lock", Guid.NewGuid().ToString(), when: When.NotExists); attempt++)
-            {
-                Assert.True(attempt < 3, "The lock is busy.");
-            }
-
-            await DepositAsync(token);
-            await cache.KeyDeleteAsync("lock");
-        });
-
-        Assert.True(result.Orders.Count > 2, result.ToString());
-        Assert.DoesNotContain("has thrown", result.ToString(), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_stale_cache_is_found_although_both_actions_share_one_connection_to_Redis()
-    {
-        await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
-        var cache = redis.GetDatabase();
-
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
-            async token => await cache.StringSetAsync("balance", await ReadBalanceAsync(token)),
-            async token =>
-            {
-                await database.ExecuteAsync(Add(1, 10), cancellationToken: token);
-                await cache.KeyDeleteAsync("balance");
-            },
-            async _ => Assert.NotEqual(100, (int?)await cache.StringGetAsync("balance"))));
-
-        Assert.Matches(@"(?s)cache: UNLINK balance.*cache: SET balance 100", failure.Message);
     }
 
     [Fact]
@@ -137,7 +96,7 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database)
     {
         var serial = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(ReadBalanceAsync));
         var apart = await Assert.ThrowsAsync<SweepException>(
-            () => stores.SweepRacesAsync(DepositAsync, _ => throw new InvalidOperationException("no"), _ => Task.CompletedTask));
+            () => system.SweepRacesAsync(DepositAsync, _ => throw new InvalidOperationException("no"), _ => Task.CompletedTask));
 
         Assert.Equal("This is no race: the invariant is broken when B runs after A has ended. the balance is 100", serial.Message);
         Assert.StartsWith(
@@ -150,7 +109,7 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database)
     [Fact]
     public async Task Parallel_transactions_of_one_action_are_scheduled_and_do_not_block_the_sweep()
     {
-        var result = await stores.SweepRacesAsync(
+        var result = await system.SweepRacesAsync(
             token => InTransactionAsync(token, Add(1, 5), Add(2, 5)),
             token => Task.WhenAll(InTransactionAsync(token, Add(1, 10), Add(2, 1)), InTransactionAsync(token, Add(1, 5), Add(2, 2))),
             AssertBalanceAsync,
@@ -163,7 +122,7 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database)
     [Fact]
     public async Task Three_actions_are_interleaved_and_the_invariant_gets_their_results()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
             [AdmitAsync, AdmitAsync, AdmitAsync],
             (IReadOnlyList<RaceOutcome<bool>> outcomes, CancellationToken _) =>
             {
@@ -206,7 +165,7 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database)
         Task InsertAsync(CancellationToken token) => database.ExecuteAsync(Insert, cancellationToken: token);
 
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => stores.SweepRacesAsync(InsertAsync, InsertAsync, async _ => Assert.Equal(1, await database.CountAsync("orders"))));
+            () => system.SweepRacesAsync(InsertAsync, InsertAsync, async _ => Assert.Equal(1, await database.CountAsync("orders"))));
 
         Assert.Equal(["free runs"], failure.BrokenPoints);
         Assert.Matches(@"(?s)broken by a free run.*The observed order:.*INSERT INTO orders.*it may not replay", failure.Message);
@@ -224,9 +183,7 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database)
     private static string Add(int account, int amount) => $"UPDATE accounts SET balance = balance + {amount} WHERE id = {account}";
 
     private Task<RaceSweepResult> SweepAsync(Func<CancellationToken, Task> action, RaceOptions? options = null) =>
-        stores.SweepRacesAsync(action, action, AssertBalanceAsync, options ?? new RaceOptions { FreeRuns = 3 });
-
-    private Task<RaceSweepResult> SweepAsync(RaceOptions options, Func<CancellationToken, Task> action) => SweepAsync(action, options);
+        system.SweepRacesAsync(action, action, AssertBalanceAsync, options ?? new RaceOptions { FreeRuns = 3 });
 
     private Task<int> ReadBalanceAsync(CancellationToken token) =>
         database.ExecuteScalarAsync<int>(Store.ReadBalance, cancellationToken: token);

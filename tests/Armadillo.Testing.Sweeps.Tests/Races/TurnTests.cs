@@ -10,7 +10,8 @@ namespace Armadillo.Testing.Sweeps.Tests.Races;
 
 /// <summary>Reaches the kit's server as a server without a kit, whose protocol is unknown.</summary>
 [Needs("postgres")]
-public sealed class TurnTests(Ledger system) : IClassFixture<Ledger>
+[Collection(nameof(Ledger))]
+public sealed class TurnTests(Ledger system)
 {
     private static readonly RaceOptions _options = new() { MaxOrders = 5, FreeRuns = 1 };
 

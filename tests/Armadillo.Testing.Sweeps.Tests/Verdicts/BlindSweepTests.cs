@@ -4,7 +4,8 @@ using Npgsql;
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 /// <summary>Blind spots and serial orders in whole sweeps.</summary>
-public sealed class BlindSweepTests(Ledger system, TestDatabase database) : IClassFixture<Ledger>
+[Collection(nameof(Ledger))]
+public sealed class BlindSweepTests(Ledger system, TestDatabase database)
 {
     private static readonly RaceOptions _races = new() { FreeRuns = 0 };
 

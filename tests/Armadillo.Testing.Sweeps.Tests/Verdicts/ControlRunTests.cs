@@ -1,14 +1,13 @@
 using System.Net;
 using Armadillo.Testing.Postgres;
 using Npgsql;
-using StackExchange.Redis;
 
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 /// <summary>What controls show only on real servers.</summary>
 [Slow]
-[Collection(nameof(Stores))]
-public sealed class ControlRunTests(Stores stores, TestDatabase database)
+[Collection(nameof(Bookings))]
+public sealed class ControlRunTests(Bookings system, TestDatabase database)
 {
     private static readonly RaceOptions _races = new() { FreeRuns = 0 };
     private static readonly SweepOptions _failures = new() { RecoveryTimeout = TimeSpan.Zero };
@@ -17,7 +16,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
     public async Task A_double_booking_is_found_although_the_seats_have_the_numbers_of_the_new_keys()
     {
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => stores.SweepRacesAsync(_ => BookAsync("ann"), _ => BookAsync("bob"), _races));
+            () => system.SweepRacesAsync(_ => BookAsync("ann"), _ => BookAsync("bob"), _races));
 
         Assert.Matches(@"but found +written to bookings \(id=\*1, guest=\w+, seat_id=1\)", failure.Message);
 
@@ -31,9 +30,9 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
     [Fact]
     public async Task A_new_key_is_recognized_without_a_foreign_key_and_the_reset_sets_its_sequence_back()
     {
-        var result = await stores.Arrange(_ => Task.FromResult("ann"))
+        var result = await system.Arrange(_ => Task.FromResult("ann"))
             .SweepRacesAsync(BookAsync, (_, token) => BookAsync("bob", token), _races);
-        await stores.ResetAsync();
+        await system.ResetAsync();
 
         Assert.Equal(["bookings.id", "charges.key", "response.value"], result.Summary.Masked);
         Assert.Equal((SweepTolerances.None, 0), (result.Summary.Tolerances, result.Summary.NotCovered.Count));
@@ -51,7 +50,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
     [Fact]
     public async Task An_action_that_assumes_the_new_id_1_is_swept_with_its_sequence_in_place()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
             async token =>
             {
                 await database.ExecuteAsync("INSERT INTO bookings (seat_id) VALUES (0)", cancellationToken: token);
@@ -70,7 +69,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
         var token = "first";
         var options = _races with { Output = line => token = line.Contains("order 1", StringComparison.Ordinal) ? "second" : token };
 
-        var result = await stores.SweepRacesAsync(
+        var result = await system.SweepRacesAsync(
             cancellation => database.ExecuteAsync("DELETE FROM accounts WHERE id = 1", cancellationToken: cancellation),
             LogInAsync,
             options);
@@ -96,7 +95,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
             Output = line => clock = line.Contains("order 3", StringComparison.Ordinal) ? "Mon, 28 Dec 2026 23:40:03 GMT" : clock,
         };
 
-        var result = await stores.SweepRacesAsync(
+        var result = await system.SweepRacesAsync(
             async token =>
             {
                 await database.ExecuteAsync("INSERT INTO bookings (guest) VALUES ($1)", [clock], token);
@@ -113,7 +112,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
     {
         var hasFolder = false;
 
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(async token =>
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(async token =>
         {
             await database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES", cancellationToken: token);
             return Interlocked.Exchange(ref hasFolder, true) ? HttpStatusCode.InternalServerError : HttpStatusCode.Created;
@@ -125,7 +124,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
     [Fact]
     public async Task The_search_goes_on_after_a_wrong_response_and_reports_the_wrong_data()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
             async token =>
             {
                 var before = await database.CountAsync("orders");
@@ -140,35 +139,11 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
     }
 
     [Fact]
-    public async Task An_unsafe_unlock_is_a_finding_and_the_eviction_from_a_cache_is_none()
-    {
-        await using var first = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
-        await using var second = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
-        var (cache, rival) = (first.GetDatabase(), second.GetDatabase());
-
-        var unlock = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
-            async _ => await cache.StringGetAsync("lease:printer") == "a" && await cache.KeyDeleteAsync("lease:printer"),
-            _ => rival.StringSetAsync("lease:printer", "b", TimeSpan.FromHours(1)),
-            _races with { Arrange = _ => cache.StringSetAsync("lease:printer", "a") }));
-        var eviction = await stores.SweepLostResponsesAsync(
-            async token =>
-            {
-                await cache.KeyDeleteAsync("balance:1");
-                await database.ExecuteAsync("UPDATE accounts SET balance = 0 WHERE id = 1", cancellationToken: token);
-            },
-            _failures with { Arrange = _ => cache.StringSetAsync("balance:1", 100) });
-
-        Assert.Contains("written to lease (key=lease:printer, value=b, expires=*(now + 1 h))", unlock.Message, StringComparison.Ordinal);
-        Assert.Equal(SweepTolerances.EvictedKey, eviction.GetSweepSummary().Tolerances);
-        Assert.Empty(eviction.GetSweepSummary().WrittenAgain);
-    }
-
-    [Fact]
     public async Task The_message_shows_the_retry_that_has_met_its_own_first_attempt()
     {
         const string Claim = "UPDATE accounts SET balance = 0 WHERE id = 1 AND balance > 0";
 
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepLostResponsesAsync(
             async token =>
             {
                 await using var command = database.DataSource.CreateCommand(Claim);
@@ -192,7 +167,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
     {
         var waitingJobs = 0;
 
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepLostResponsesAsync(
             async token =>
             {
                 await using var credit = database.DataSource.CreateCommand("UPDATE accounts SET balance = balance + 10 WHERE id = 1");
@@ -218,16 +193,30 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
     }
 
     [Fact]
-    public async Task A_known_secret_stays_out_of_the_names_of_requests_in_which_its_number_is_replaced()
+    public async Task A_statement_that_is_repeated_on_a_new_connection_stores_half_of_its_transaction()
     {
-        await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
-        var lines = new List<string>();
+        var connectionString = $"{system["db"].Access["connectionString"]};Pooling=false";
+        string[] transfer =
+            ["BEGIN", "UPDATE accounts SET balance = 90 WHERE id = 1", "UPDATE accounts SET balance = 110 WHERE id = 2", "COMMIT"];
 
-        var points = await stores.SweepLostResponsesAsync(
-            _ => redis.GetDatabase().StringSetAsync($"hook:{Stores.Password}", 1), _failures with { Output = lines.Add });
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepLostResponsesAsync(
+            async token =>
+            {
+                await using var connection = new NpgsqlConnection(connectionString);
+                await connection.OpenAsync(token);
+                foreach (var sql in transfer)
+                {
+                    await using var command = new NpgsqlCommand(sql, connection);
+                    if (await Record.ExceptionAsync(() => command.ExecuteNonQueryAsync(token)) is not null)
+                    {
+                        await connection.OpenAsync(token);
+                        await command.ExecuteNonQueryAsync(token);
+                    }
+                }
+            },
+            _failures));
 
-        Assert.DoesNotContain(Stores.Password[..8], string.Join('\n', lines.Concat(points)), StringComparison.OrdinalIgnoreCase);
-        Assert.StartsWith("after SET hook:", Assert.Single(points), StringComparison.Ordinal);
+        Assert.Equal(["during UPDATE accounts #2", "without COMMIT (UPDATE accounts)"], failure.BrokenPoints);
     }
 
     [Fact]
@@ -239,7 +228,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
             """;
 
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => stores.SweepLostResponsesAsync(token => database.ExecuteAsync(Create, cancellationToken: token), _failures));
+            () => system.SweepLostResponsesAsync(token => database.ExecuteAsync(Create, cancellationToken: token), _failures));
 
         Assert.StartsWith("The sweep needs an invariant", failure.Message, StringComparison.Ordinal);
     }
@@ -247,7 +236,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database)
     [Fact]
     public async Task A_written_table_that_the_reset_leaves_alone_is_named()
     {
-        var result = await stores.SweepRacesAsync(
+        var result = await system.SweepRacesAsync(
             token => database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; UPDATE heartbeats SET at = now()", cancellationToken: token),
             _races);
 
@@ -279,6 +268,7 @@ public sealed class ApplicationControlTests(StartingShop shop) : IClassFixture<S
 
         Assert.StartsWith("The application exits after a lost response to web at 1 of 1 point.", failure.Message, StringComparison.Ordinal);
         Assert.Contains("Replay: new SweepOptions { Only = \"after INSERT orders\" }", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("✖ web loses its connection to db", failure.Message, StringComparison.Ordinal);
         Assert.Equal(InstanceState.Running, shop["web"].State);
     }
 

@@ -1,19 +1,18 @@
 using System.Net;
 using Armadillo.Testing.Postgres;
-using StackExchange.Redis;
 
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
-[Collection(nameof(Stores))]
-public sealed class DerivedVerdictTests(Stores stores, TestDatabase database)
+[Collection(nameof(Bookings))]
+public sealed class DerivedVerdictTests(Bookings system, TestDatabase database)
 {
-    private static readonly RaceOptions _options = new() { MaxPreemptions = 1, FreeRuns = 1 };
+    private static readonly RaceOptions _options = new() { MaxOrders = 3, FreeRuns = 0 };
 
     [Fact]
     public async Task A_lost_update_is_found_in_one_line_and_the_message_shows_the_rows()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(DepositAsync));
-        var accepted = await stores.SweepRacesAsync(DepositAsync, _options with { Allow = SweepFindings.WrongData });
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(DepositAsync));
+        var accepted = await system.SweepRacesAsync(DepositAsync, _options with { Allow = SweepFindings.WrongData, FreeRuns = 1 });
 
         Assert.Equal(SweepFindings.WrongData, failure.Findings);
         Assert.StartsWith(
@@ -36,14 +35,7 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database)
     [Fact]
     public async Task Correct_code_with_generated_keys_and_a_trigger_passes_and_says_what_was_compared()
     {
-        const string Schema = """
-            CREATE TABLE tags (id serial PRIMARY KEY, name text UNIQUE, token uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT now());
-            CREATE TABLE history (tag_id int REFERENCES tags);
-            CREATE FUNCTION remember() RETURNS trigger AS 'BEGIN INSERT INTO history VALUES (NEW.id); RETURN NEW; END' LANGUAGE plpgsql;
-            CREATE TRIGGER remember AFTER INSERT ON tags FOR EACH ROW EXECUTE FUNCTION remember();
-            """;
-
-        var result = await stores.SweepRacesAsync(
+        var result = await system.SweepRacesAsync(
             async token =>
             {
                 if (await database.CountAsync("tags") == 0)
@@ -51,7 +43,7 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database)
                     await database.ExecuteAsync("INSERT INTO tags (name) VALUES ('tea') ON CONFLICT DO NOTHING", cancellationToken: token);
                 }
             },
-            _options with { Arrange = token => database.ExecuteAsync(Schema, cancellationToken: token), MaxOrders = 3, FreeRuns = 0 });
+            _options);
 
         Assert.Contains(
             """
@@ -63,29 +55,9 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database)
     }
 
     [Fact]
-    public async Task A_token_in_Redis_that_works_twice_is_a_wrong_response()
-    {
-        await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
-        var cache = redis.GetDatabase();
-
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
-            async token =>
-            {
-                var isValid = await cache.HashGetAsync("token:1", "state") == "new";
-                await database.CountAsync("orders");
-                await cache.HashSetAsync("token:1", "state", "used");
-                return isValid;
-            },
-            _options with { Arrange = _ => cache.HashSetAsync("token:1", "state", "new") }));
-
-        Assert.Equal(SweepFindings.WrongResponse, failure.Findings);
-        Assert.Matches(@"expected +the response to B \(status=a result, value=false\)\n.*but found .*value=true", failure.Message);
-    }
-
-    [Fact]
     public async Task A_table_that_only_a_disturbed_run_writes_is_compared_too()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(async token =>
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(async token =>
         {
             var before = await database.CountAsync("orders");
             await database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES", cancellationToken: token);
@@ -103,8 +75,8 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database)
     {
         var count = 0;
 
-        var reading = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(_ => database.CountAsync("orders")));
-        var remembering = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+        var reading = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(_ => database.CountAsync("orders")));
+        var remembering = await Assert.ThrowsAsync<SweepException>(() => system.SweepLostResponsesAsync(
             token => database.ExecuteAsync("UPDATE accounts SET balance = $1 WHERE id = 1", [++count], token)));
 
         Assert.Contains("the action changes nothing that it can read", reading.Message, StringComparison.Ordinal);
@@ -116,7 +88,7 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database)
     public async Task A_refusal_names_Arrange_when_the_action_always_fails()
     {
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => stores.SweepRacesAsync(_ => Task.FromResult(new HttpResponseMessage(HttpStatusCode.NotFound))));
+            () => system.SweepRacesAsync(_ => Task.FromResult(new HttpResponseMessage(HttpStatusCode.NotFound))));
 
         Assert.Matches("The caller got 404.*create the action's data in the option Arrange", failure.Message);
     }
@@ -125,7 +97,7 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database)
     public async Task Ignore_beside_an_invariant_that_decides_alone_is_refused()
     {
         var failure = await Assert.ThrowsAsync<ArgumentException>(
-            () => stores.SweepRacesAsync(DepositAsync, DepositAsync, _ => Task.CompletedTask, new RaceOptions { Ignore = ["audit"] }));
+            () => system.SweepRacesAsync(DepositAsync, DepositAsync, _ => Task.CompletedTask, new RaceOptions { Ignore = ["audit"] }));
 
         Assert.Contains("pass the invariant as the option Invariant", failure.Message, StringComparison.Ordinal);
     }

@@ -88,7 +88,8 @@ public sealed class ReportSecretsTests
 }
 
 [Needs("postgres")]
-public sealed class ReportedSecretTests(Ledger system) : IClassFixture<Ledger>
+[Collection(nameof(Ledger))]
+public sealed class ReportedSecretTests(Ledger system)
 {
     [Theory]
     [InlineData(true)]

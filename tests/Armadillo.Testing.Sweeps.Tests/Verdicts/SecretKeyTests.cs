@@ -28,6 +28,7 @@ public sealed class SecretKeyTests(Stores stores)
 
         var summary = points.GetSweepSummary();
         AssertHidden([.. _lines, .. points, $"{summary}", .. summary.Accepted, .. summary.NotCovered]);
+        Assert.Contains(points, point => point.StartsWith("after SET hook:", StringComparison.Ordinal));
         AssertHidden([.. summary.Compared, .. summary.Masked, .. summary.WrittenAgain]);
     }
 
@@ -63,7 +64,7 @@ public sealed class SecretKeyTests(Stores stores)
     }
 
     private static void AssertHidden(IEnumerable<string> texts) => Assert.All(
-        texts.SelectMany(text => text.Split('\n')), line => Assert.DoesNotContain("meadow", line, StringComparison.OrdinalIgnoreCase));
+        texts.SelectMany(text => text.Split('\n')), line => Assert.DoesNotMatch("(?i)quiet-me|meadow", line));
 
     private Task<ConnectionMultiplexer> ConnectAsync() => ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
 }

@@ -41,9 +41,9 @@ public sealed class ArangoSweepTests(ObservedShop shop) : IClassFixture<Observed
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public Task A_check_before_an_insert_has_its_kind(bool isInTransaction) => ExpectAsync(
-        "Check before an insert into members",
-        RaceAsync(async () =>
+    public async Task A_check_before_an_insert_has_its_kind_and_shows_the_document(bool isInTransaction)
+    {
+        var message = await ExpectAsync("Check before an insert into members", RaceAsync(async () =>
         {
             var transaction = isInTransaction ? await shop.BeginAsync("members") : null;
             if ((await shop.QueryAsync(FindMember, "ann", transaction)).Count == 0)
@@ -54,6 +54,9 @@ public sealed class ArangoSweepTests(ObservedShop shop) : IClassFixture<Observed
             await (isInTransaction ? shop.SendAsync("PUT", $"transaction/{transaction}") : Task.CompletedTask);
             return "joined";
         }));
+
+        Assert.Matches(@"(?s)\nWrong data after .*email=ann", message);
+    }
 
     [Fact]
     public Task A_check_before_an_update_has_its_kind() => ExpectAsync("Check before an update of accounts", RaceAsync(async () =>

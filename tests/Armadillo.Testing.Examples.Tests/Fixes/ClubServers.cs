@@ -14,9 +14,17 @@ namespace Examples.Fixes;
 [ObserveConnections]
 public sealed class ClubCache() : SystemFixture(new RedisSpec { Name = "cache" });
 
-/// <summary>The database of docs/fixes.md. It runs the SQL blocks as the page has them.</summary>
+/// <summary>Has the index of one fix, which no other section notices because only that fix gives an order a request id.</summary>
 [ObserveConnections]
-public sealed partial class ClubServers() : SystemFixture(new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema)] })
+public sealed class PlainClub() : ClubServers("Repeated write");
+
+[ObserveConnections]
+public sealed class ClubWithUniqueEmails() : ClubServers("Check before an insert");
+
+/// <summary>The database of docs/fixes.md. It runs the SQL blocks as the page has them.</summary>
+/// <param name="indexSection">The section whose index it has.</param>
+public abstract partial class ClubServers(string indexSection) : SystemFixture(
+    new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema + ListStatements(indexSection).Single(IsDefinition))] })
 {
     private const string Schema = """
         CREATE TABLE members (
@@ -50,30 +58,14 @@ public sealed partial class ClubServers() : SystemFixture(new PostgresSpec { Nam
         return options.ReplaceService<IModelCustomizer, SnakeCase>().Options;
     }
 
-    /// <summary>Returns the arrangement that creates the index of a section.</summary>
-    public Func<CancellationToken, Task> CreateIndex(string section) =>
-        token => RunAsync(ListStatements(section).Where(IsDefinition), [], token);
-
     /// <summary>Runs the SQL block of a section statement by statement.</summary>
     /// <returns>409 if its last write has changed no row.</returns>
-    public Task<HttpStatusCode> RunSqlAsync(string section, CancellationToken token, params (string Name, object Value)[] values) =>
-        RunAsync(ListStatements(section).Where(statement => !IsDefinition(statement)), values, token);
-
-    private static bool IsDefinition(string statement) => statement.StartsWith("CREATE", StringComparison.Ordinal);
-
-    private static string[] ListStatements(string section)
-    {
-        var block = _page.Split($"\n## {section}\n")[1].Split("\n## ")[0].Split("```sql\n")[1].Split("```")[0];
-        return Comment().Replace(block, "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-    }
-
-    private async Task<HttpStatusCode> RunAsync(
-        IEnumerable<string> statements, (string Name, object Value)[] values, CancellationToken token)
+    public async Task<HttpStatusCode> RunSqlAsync(string section, CancellationToken token, params (string Name, object Value)[] values)
     {
         await using var connection = new NpgsqlConnection(this["db"].Access["connectionString"]);
         await connection.OpenAsync(token);
         var status = HttpStatusCode.OK;
-        foreach (var statement in statements)
+        foreach (var statement in ListStatements(section).Where(statement => !IsDefinition(statement)))
         {
             await using var command = new NpgsqlCommand(statement, connection);
             var used = values.Where(value => statement.Contains($"@{value.Name}", StringComparison.Ordinal));
@@ -85,6 +77,14 @@ public sealed partial class ClubServers() : SystemFixture(new PostgresSpec { Nam
         }
 
         return status;
+    }
+
+    private static bool IsDefinition(string statement) => statement.StartsWith("CREATE", StringComparison.Ordinal);
+
+    private static string[] ListStatements(string section)
+    {
+        var block = _page.Split($"\n## {section}\n")[1].Split("\n## ")[0].Split("```sql\n")[1].Split("```")[0];
+        return Comment().Replace(block, "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
 
     [GeneratedRegex("--.*")]

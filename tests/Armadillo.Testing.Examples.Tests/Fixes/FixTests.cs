@@ -41,7 +41,7 @@ public sealed class ClubWithToken(DbContextOptions<Club> options) : Club(options
 #endregion
 
 /// <summary>Each bug is found with its kind. Each fix passes, because a sweep with a finding throws.</summary>
-public sealed class FixTests(ClubServers servers) : IClassFixture<ClubServers>
+public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
 {
     private const string Email = "cem@example.org";
 
@@ -77,9 +77,16 @@ public sealed class FixTests(ClubServers servers) : IClassFixture<ClubServers>
             "Check before an insert into members: members has 1 row too many",
             Section);
 
-        var withIndex = _race with { Arrange = servers.CreateIndex(Section) };
-        await servers.SweepRacesAsync(With(db => JoinOnceAsync(db, Email)), withIndex);
-        await servers.SweepRacesAsync(token => servers.RunSqlAsync(Section, token, ("email", Email)), withIndex);
+        await using var indexed = new ClubWithUniqueEmails();
+        await indexed.StartAsync();
+        await indexed.SweepRacesAsync(
+            async _ =>
+            {
+                await using var db = new Club(indexed.GetOptions());
+                return await JoinOnceAsync(db, Email);
+            },
+            _race);
+        await indexed.SweepRacesAsync(token => indexed.RunSqlAsync(Section, token, ("email", Email)), _race);
     }
 
     [Fact]
@@ -144,9 +151,8 @@ public sealed class FixTests(ClubServers servers) : IClassFixture<ClubServers>
             "Write to orders that a retry repeats: orders has 1 row too many",
             Section);
 
-        var withIndex = _loss with { Arrange = servers.CreateIndex(Section) };
-        await servers.SweepLostResponsesAsync(With(db => OrderOnceAsync(db, 1), retries: true), withIndex);
-        await servers.SweepLostResponsesAsync(OrderWithRetryAsync, withIndex);
+        await servers.SweepLostResponsesAsync(With(db => OrderOnceAsync(db, 1), retries: true), _loss);
+        await servers.SweepLostResponsesAsync(OrderWithRetryAsync, _loss);
 
         async Task OrderWithRetryAsync(CancellationToken token)
         {

@@ -15,7 +15,7 @@ public sealed class Shop() : SystemFixture(
 {
     /// <summary>The classes of this file take turns with one process.</summary>
     protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => (options.Sharing, options.PoolSize) = (TopologySharing.EqualSpecs, 1));
+        services.Configure<TestOptions>(options => options.Sharing = TopologySharing.EqualSpecs);
 }
 
 #region docs/sweeps/sweeps.md

@@ -4,6 +4,7 @@ using Npgsql;
 using StackExchange.Redis;
 
 var builder = WebApplication.CreateBuilder(args);
+builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 builder.Services.AddSingleton(_ => NpgsqlDataSource.Create(builder.Configuration.GetConnectionString("Shop")!));
 builder.Services.AddSingleton<Orders>();
 var hasPayouts = builder.Configuration.GetValue<bool>("HasPayouts");

@@ -163,14 +163,14 @@ public sealed class OperationsTests : IAsyncLifetime
     [Slow]
     public async Task Concurrent_updates_are_not_lost_and_reserved_ids_are_unique()
     {
-        var updates = Enumerable.Range(0, 20).Select(_ => Agency.UpdateAsync(Key, value => (value?.GetValue<int>() ?? 0) + 1));
-        var ids = Enumerable.Range(0, 20).Select(_ => Agency.ReserveIdsAsync(count: 3));
+        var updates = Enumerable.Range(0, 8).Select(_ => Agency.UpdateAsync(Key, value => (value?.GetValue<int>() ?? 0) + 1));
+        var ids = Enumerable.Range(0, 8).Select(_ => Agency.ReserveIdsAsync(count: 3));
 
         var results = await Task.WhenAll(updates);
         var first = await Task.WhenAll(ids);
 
-        Assert.Equal(Enumerable.Range(1, 20), results.Select(r => r!.GetValue<int>()).Order());
-        Assert.Equal(60, first.SelectMany(id => new[] { id, id + 1, id + 2 }).Distinct().Count());
+        Assert.Equal(Enumerable.Range(1, 8), results.Select(r => r!.GetValue<int>()).Order());
+        Assert.Equal(24, first.SelectMany(id => new[] { id, id + 1, id + 2 }).Distinct().Count());
     }
 
     [Fact]

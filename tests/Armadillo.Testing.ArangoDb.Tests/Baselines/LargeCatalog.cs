@@ -29,17 +29,10 @@ internal static class LargeCatalog
     ];
 
     private static StateChange<ArangoTopology> Fast(string name, params string[] requests) =>
-        new(name, (arango, _, _) => SendAsync(arango, requests)) { IsFast = true };
+        new(name, (arango, _, _) => Shop.SendAllAsync(arango, requests)) { IsFast = true };
 
-    private static Task SeedAsync(ArangoTopology arango) => SendAsync(arango, [Create, Fill, """POST /_api/collection {"name":"loans"}"""]);
-
-    private static async Task SendAsync(ArangoTopology arango, string[] requests)
-    {
-        foreach (var request in requests)
-        {
-            await Shop.SendAsync(arango, request);
-        }
-    }
+    private static Task SeedAsync(ArangoTopology arango) =>
+        Shop.SendAllAsync(arango, Create, Fill, """POST /_api/collection {"name":"loans"}""");
 
     internal sealed class OnSingleServer : SingleServerFixture
     {

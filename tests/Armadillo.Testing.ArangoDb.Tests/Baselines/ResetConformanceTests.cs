@@ -13,9 +13,10 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
     [Slow]
     public async Task Every_kind_of_change_to_a_single_server_is_undone()
     {
-        var result = await RunAsync<Shop.OnSingleServer>([.. Shop.FastChanges, .. Shop.SlowChanges], rounds: 4);
+        var basic = await RunAsync<Shop.BasicsOnSingleServer>(Shop.BasicChanges, rounds: 1);
+        var result = await RunAsync<Shop.OnSingleServer>([.. Shop.FurtherChanges, .. Shop.SlowChanges], rounds: 4);
 
-        Assert.Equal(0, result.FreshTopologies);
+        Assert.Equal((0, 0), (basic.FreshTopologies, result.FreshTopologies));
         Assert.InRange(result.SlowResets, Shop.SlowChanges.Count, int.MaxValue);
     }
 
@@ -23,9 +24,10 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
     [Slow]
     public async Task Every_kind_of_change_to_a_cluster_is_undone_in_place()
     {
-        var result = await RunAsync<Shop.OnCluster>(Shop.FastChanges, rounds: 4);
+        var basic = await RunAsync<Shop.BasicsOnCluster>(Shop.BasicChanges, rounds: 1);
+        var further = await RunAsync<Shop.OnCluster>(Shop.FurtherChanges, rounds: 4);
 
-        Assert.Equal(0, result.FreshTopologies);
+        Assert.Equal((0, 0), (basic.FreshTopologies, further.FreshTopologies));
     }
 
     [Theory]

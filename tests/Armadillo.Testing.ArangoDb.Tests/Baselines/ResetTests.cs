@@ -237,7 +237,7 @@ public sealed class ResetTests
         await using var system = new WithWorker();
         await system.StartAsync();
         var arango = system.GetServer<ArangoTopology>();
-        await Shop.SeedAsync(arango);
+        await Shop.SeedBasicsAsync(arango);
         await Shop.SendAsync(arango, """POST /_db/shop/_api/transaction/begin {"collections":{"write":"orders"}}""");
         await Assert.ThrowsAsync<WaitTimeoutException>(() => system.WaitUntilIdleAsync(TimeSpan.Zero));
 
@@ -251,7 +251,7 @@ public sealed class ResetTests
     {
         await using var lab = new Lab();
         await using var arango = await lab.Starter.StartAsync(Lab.SingleServer with { ExcludeFromReset = ["locks"] });
-        await Shop.SeedAsync(arango);
+        await Shop.SeedBasicsAsync(arango);
         await using var probe = new DataProbe(arango);
         const string Renewal = $$"""PATCH {{Orders}}/1 {"seen":true}""";
         await ReadAfterAsync(Renewal);
@@ -311,12 +311,12 @@ public sealed class ResetTests
             services.Configure<TestOptions>(o => o.VerifyReset = false);
     }
 
-    private sealed class WithoutReset : Shop.OnSingleServer
+    private sealed class WithoutReset : Shop.BasicsOnSingleServer
     {
         protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer;
     }
 
-    private sealed class ClusterWithoutReset : Shop.OnCluster
+    private sealed class ClusterWithoutReset : Shop.BasicsOnCluster
     {
         protected override ClusterSpec Configure(ClusterSpec spec) => base.Configure(spec) with { ResetData = false };
     }
@@ -335,7 +335,7 @@ public sealed class ResetTests
             Shop.SendAsync(Cluster, """POST /_api/database {"name":"shop","users":[{"username":"clerk","passwd":"secret"}]}""");
     }
 
-    private sealed class WithExclusions : Shop.OnSingleServer
+    private sealed class WithExclusions : Shop.BasicsOnSingleServer
     {
         protected override SingleServerSpec Configure(SingleServerSpec spec) =>
             base.Configure(spec) with { ExcludeFromReset = ["LOCK*", "jobs.*"] };

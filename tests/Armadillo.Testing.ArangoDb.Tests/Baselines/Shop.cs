@@ -13,7 +13,8 @@ internal static class Shop
 
     private const string TakeTicket = "POST /_api/document/tickets {}";
 
-    public static IReadOnlyList<StateChange<ArangoTopology>> FastChanges { get; } =
+    /// <summary>They need only what <see cref="SeedBasicsAsync"/> creates.</summary>
+    public static IReadOnlyList<StateChange<ArangoTopology>> BasicChanges { get; } =
     [
         Fast("insert documents", """POST /_db/shop/_api/document/products [{"_key":"milk","sku":3},{"sku":4}]"""),
         Fast("update a document", """PATCH /_db/shop/_api/document/products/tea {"price":null,"tags":{"b":[1]}}"""),
@@ -54,6 +55,11 @@ internal static class Shop
             await SendAsync(arango, $$$"""POST /_db/shop/_api/transaction/begin {"collections":{"exclusive":["{{{name}}}"]}}""");
         })
         { IsFast = true },
+    ];
+
+    /// <summary>They need the whole baseline.</summary>
+    public static IReadOnlyList<StateChange<ArangoTopology>> FurtherChanges { get; } =
+    [
         Fast("use an autoincrement key", "POST /_db/shop/_api/document/numbered {}"),
         Fast(
             "create a view",
@@ -96,7 +102,8 @@ internal static class Shop
         Change("use an autoincrement key after a seeded one", TakeTicket),
     ];
 
-    public static async Task SeedAsync(ArangoTopology arango)
+    /// <summary>Creates a database with documents, an index, a graph and a user.</summary>
+    public static async Task SeedBasicsAsync(ArangoTopology arango)
     {
         string[] requests =
         [
@@ -105,7 +112,6 @@ internal static class Shop
             """POST /_db/shop/_api/collection {"name":"likes","type":3}""",
             """POST /_db/shop/_api/collection {"name":"orders","numberOfShards":3}""",
             """POST /_db/shop/_api/collection {"name":"locks"}""",
-            """POST /_db/shop/_api/collection {"name":"numbered","keyOptions":{"type":"autoincrement"}}""",
             """POST /_db/shop/_api/index?collection=products {"type":"persistent","fields":["sku"],"unique":true,"name":"sku"}""",
             """POST /_db/shop/_api/document/products [{"_key":"tea","sku":1,"price":2.5,"tags":{"a":"ü"}},{"_key":"coffee","sku":2}]""",
             """POST /_db/shop/_api/document/orders [{"_key":"1"},{"_key":"2"},{"_key":"3"},{"_key":"4"}]""",
@@ -114,6 +120,16 @@ internal static class Shop
             """POST /_api/user {"user":"clerk","passwd":"secret","extra":{"shift":"early"}}""",
             """PUT /_api/user/clerk/database/shop {"grant":"rw"}""",
             """PUT /_api/user/clerk/database/shop/products {"grant":"ro"}""",
+        ];
+        await SendAllAsync(arango, requests);
+    }
+
+    public static async Task SeedAsync(ArangoTopology arango)
+    {
+        await SeedBasicsAsync(arango);
+        string[] requests =
+        [
+            """POST /_db/shop/_api/collection {"name":"numbered","keyOptions":{"type":"autoincrement"}}""",
             """POST /_db/shop/_api/analyzer {"name":"words","type":"segmentation","properties":{}}""",
             """POST /_db/shop/_api/analyzer {"name":"unused","type":"identity"}""",
             """POST /_db/shop/_api/view {"name":"catalog","type":"arangosearch","links":{"orders":{"analyzers":["words"]}}}""",
@@ -131,12 +147,16 @@ internal static class Shop
             """POST /_db/archive/_api/view {"name":"old","type":"arangosearch","links":{"years":{"analyzers":["_system::common"]}}}""",
             """PUT /_api/user/clerk/database/archive/years {"grant":"ro"}""",
         ];
+        await SendAllAsync(arango, requests);
+        await SeedTicketsAsync(arango);
+    }
+
+    public static async Task SendAllAsync(ArangoTopology arango, params string[] requests)
+    {
         foreach (var request in requests)
         {
             await SendAsync(arango, request);
         }
-
-        await SeedTicketsAsync(arango);
     }
 
     /// <summary>Sends a request of the form <c>METHOD PATH BODY</c>, which must succeed.</summary>
@@ -158,13 +178,8 @@ internal static class Shop
 
     private static StateChange<ArangoTopology> Fast(string name, params string[] requests) => Change(name, requests) with { IsFast = true };
 
-    private static StateChange<ArangoTopology> Change(string name, params string[] requests) => new(name, async (arango, _, _) =>
-    {
-        foreach (var request in requests)
-        {
-            await SendAsync(arango, request);
-        }
-    });
+    private static StateChange<ArangoTopology> Change(string name, params string[] requests) =>
+        new(name, (arango, _, _) => SendAllAsync(arango, requests));
 
     internal class OnSingleServer : SingleServerFixture
     {
@@ -176,6 +191,16 @@ internal static class Shop
             services.Configure<TestOptions>(o => o.VerifyReset = true);
 
         protected override Task OnStartedAsync(CancellationToken cancellationToken) => SeedAsync(Running);
+    }
+
+    internal class BasicsOnSingleServer : OnSingleServer
+    {
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => SeedBasicsAsync(Running);
+    }
+
+    internal class BasicsOnCluster : OnCluster
+    {
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => SeedBasicsAsync(Cluster);
     }
 
     /// <summary>Has only the orders, the tickets and the clerk, and no dump after each reset, for tests with another subject.</summary>

@@ -11,7 +11,7 @@ public sealed partial class RunnerTests : IDisposable
 
     [Theory]
     [InlineData(SweptRun.Sample, "FullyQualifiedName~A_new_member_can_be_found")]
-    [InlineData(SweptRun.XunitV3, "FullyQualifiedName~Writes_to_memory")]
+    [InlineData(SweptRun.XunitV3, "FullyQualifiedName~Sends_no_request")]
     public async Task With_VSTest_sweeping_nothing_fails_the_run_and_no_test(string project, string filter)
     {
         var (exitCode, output) = await RunAsync(TestPlatform.VSTest, project, "POST /none", "--filter", filter);
@@ -23,14 +23,14 @@ public sealed partial class RunnerTests : IDisposable
 
     [Theory]
     [InlineData(SweptRun.NUnit, "--filter", "Name=Ships")]
-    [InlineData(SweptRun.XunitV3, "--filter-method", "*.Writes_to_memory")]
+    [InlineData(SweptRun.XunitV3, "--filter-method", "*.Sends_no_request")]
     public async Task With_the_testing_platform_sweeping_nothing_fails_the_run_and_no_test(string project, string option, string filter)
     {
         var (exitCode, output) = await RunAsync(TestPlatform.Program, project, "POST /none", option, filter);
 
         Assert.True(exitCode == 2, output);
         Assert.Matches("(?s)has swept nothing.*succeeded: 1", output);
-        Assert.DoesNotMatch("failed .*(Ships|Writes_to_memory)", output);
+        Assert.DoesNotMatch("failed .*(Ships|Sends_no_request)", output);
     }
 
     [Fact]

@@ -17,6 +17,14 @@ public sealed class Postgres() : PostgresFixture(SqlMigration.FromSql(Accounts.S
 public sealed class Maria() : SystemFixture(
     new MariaDbSpec { Name = "db", Migrations = [SqlMigration.FromSql(Accounts.Schema)], LoadTimeZones = false });
 
+public sealed class WithoutServers
+{
+    [Fact]
+    public void Sends_no_request()
+    {
+    }
+}
+
 public sealed class OnPostgres(Postgres postgres) : IClassFixture<Postgres>
 {
     [Fact]

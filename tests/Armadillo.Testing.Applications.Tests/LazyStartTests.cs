@@ -1,14 +1,17 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 using Npgsql;
 
-namespace Armadillo.Testing.Postgres.Tests.Baselines;
+namespace Armadillo.Testing.Applications.Tests;
 
 /// <summary>A fixture that is started once, behind a saved connection string.</summary>
 public sealed class LazyStartTests : IAsyncLifetime
 {
     private const string Line = "[assembly: AssemblyWideFixture(typeof(Shop))]";
+    private const string Insert = "INSERT INTO orders VALUES (1)";
 
     private readonly List<string> _warnings = [];
     private readonly Lazy<Task<string>> _address;
@@ -73,26 +76,28 @@ public sealed class LazyStartTests : IAsyncLifetime
     [Fact]
     public async Task Other_classes_keep_the_seed_of_the_set_up_that_has_started_the_fixture()
     {
+        await using var shop = CreateTracedShop();
         var owner = new ClassSeries<Shop>(Tests, "Owner");
-        await owner.SetUpAsync(InsertAsync);
+        await owner.SetUpAsync(() => shop.RunAsync(Insert));
         await owner.EndAsync();
 
-        await RunAsync(typeof(Second), () => Assert.ThrowsAsync<PostgresException>(InsertAsync));
-        await RunAsync(typeof(Second), () => Assert.ThrowsAsync<PostgresException>(InsertAsync));
+        await RunAsync(typeof(Second), () => Assert.ThrowsAsync<PostgresException>(() => shop.RunAsync(Insert)));
+        await RunAsync(typeof(Second), () => Assert.ThrowsAsync<PostgresException>(() => shop.RunAsync(Insert)));
 
-        Assert.Contains(Line, Assert.Single(_warnings), StringComparison.Ordinal);
+        Assert.Contains("[assembly: AssemblyWideFixture(typeof(TracedShop))]", Assert.Single(_warnings), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_class_that_sends_a_request_beside_the_owner_is_named_and_gets_the_reset_from_then_on()
     {
-        await new ClassSeries<Shop>(Tests, "Owner").SetUpAsync(() => _address.Value);
+        await using var shop = CreateTracedShop();
+        await new ClassSeries<Shop>(Tests, "Owner").SetUpAsync(shop.GetAddressAsync);
 
-        await RunAsync(typeof(Second), () => ExecuteAsync("SELECT 1"));
+        await RunAsync(typeof(Second), () => shop.RunAsync("SELECT 1"));
 
         Assert.Matches("a test of Second has used its servers .*AssemblyWideFixture", Assert.Single(_warnings));
-        await RunAsync(typeof(Second), InsertAsync);
-        await RunAsync(typeof(Second), InsertAsync);
+        await RunAsync(typeof(Second), () => shop.RunAsync(Insert));
+        await RunAsync(typeof(Second), () => shop.RunAsync(Insert));
     }
 
     [Fact]
@@ -112,16 +117,34 @@ public sealed class LazyStartTests : IAsyncLifetime
 
     private Task ExpectNoServersAsync() => Task.Run(() => Assert.False(TestScope.Find(Tests.Run)!.UsesServers));
 
-    private Task InsertAsync() => ExecuteAsync("INSERT INTO orders VALUES (1)");
+    private async Task InsertAsync() => Assert.True((bool)await ShopCache.RunAsync(await _address.Value, "SETNX", "order", 1));
 
-    private async Task ExecuteAsync(string sql)
+    private TracedShop CreateTracedShop()
     {
-        await using var source = NpgsqlDataSource.Create(await _address.Value);
-        await using var command = source.CreateCommand(sql);
-        await command.ExecuteNonQueryAsync();
+        using var entered = Tests.Run.Enter();
+        return new TracedShop();
     }
 
-    private sealed class Shop() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE orders (id int PRIMARY KEY)"));
+    private sealed class Shop : RedisFixture;
+
+    /// <summary>The library sees the requests of Npgsql to a saved address, but not those of the client of Redis.</summary>
+    private sealed class TracedShop() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE orders (id int PRIMARY KEY)"))
+    {
+        private string? _address;
+
+        public async Task RunAsync(string sql) => await ShopDatabase.RunAsync(await GetAddressAsync(), sql);
+
+        public async Task<string> GetAddressAsync()
+        {
+            if (_address is null)
+            {
+                await StartAsync();
+                _address = ConnectionString;
+            }
+
+            return _address;
+        }
+    }
 
     private sealed class First;
 

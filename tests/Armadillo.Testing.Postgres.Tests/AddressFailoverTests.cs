@@ -5,7 +5,8 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Tests;
 
 [Slow]
-public sealed class AddressFailoverTests
+public sealed class AddressFailoverTests(SharedSeries<AddressFailoverTests.Cluster> series)
+    : IClassFixture<SharedSeries<AddressFailoverTests.Cluster>>
 {
     private const string Insert = "INSERT INTO orders VALUES (1)";
     private const string Count = "SELECT count(*) FROM orders";
@@ -14,7 +15,7 @@ public sealed class AddressFailoverTests
     [Fact]
     public async Task The_address_leads_to_the_promoted_replica_until_the_test_ends()
     {
-        await using var tests = new TestSeries<Cluster>(static () => new Cluster());
+        var tests = series.Tests;
         Topology? first = null;
         var (onStandby, afterCrash) = ("", "");
 
@@ -94,6 +95,31 @@ public sealed class AddressFailoverTests
         });
     }
 
+    [Fact]
+    public async Task The_pauses_of_a_test_that_shares_its_servers_end_with_it()
+    {
+        var tests = series.Tests;
+        var fixture = tests.Fixture;
+        var sharing = typeof(Tuple<Cluster, TestDatabase>);
+
+        await tests.RunAsync(PauseAsync, [fixture], sharing);
+
+        await tests.RunAsync(CheckAsync, [fixture], sharing);
+
+        async Task PauseAsync()
+        {
+            await fixture.Server.Replicas[0].PauseReplayAsync();
+            await fixture.Server.PgBouncerConsole!.PauseAsync(fixture.Server.Queue.MainDatabase.Name);
+        }
+
+        async Task CheckAsync()
+        {
+            var replica = fixture.Server.Queue.MainDatabase.Replicas[0];
+            Assert.False(await replica.ExecuteScalarAsync<bool>("SELECT pg_get_wal_replay_pause_state() = 'paused'"));
+            Assert.All(await fixture.Server.PgBouncerConsole!.ExecuteAsync("SHOW DATABASES"), row => Assert.Equal("0", row["paused"]));
+        }
+    }
+
     private static async Task<string> ObserveAsync(NpgsqlConnection connection, string primary)
     {
         var error = await Assert.ThrowsAnyAsync<NpgsqlException>(() => QueryAsync(connection, Insert));
@@ -120,7 +146,7 @@ public sealed class AddressFailoverTests
     }
 
     [AllowLinkFaults]
-    private sealed class Cluster() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE orders (id int)"))
+    public sealed class Cluster() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE orders (id int)"))
     {
         protected override PostgresSpec Configure(PostgresSpec spec) =>
             spec with { Replicas = 1, PgBouncer = true, CacheMigrations = false };

@@ -1,20 +1,24 @@
 using Armadillo.Testing.WebProgram;
 using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
 public sealed class ApplicationFixtureTests
 {
     [Fact]
-    public async Task The_application_gets_its_settings_and_the_address_of_its_database_under_every_name_of_its_environment()
+    public async Task The_application_gets_its_settings_and_the_peer_port_of_its_database_under_every_name_of_its_environment()
     {
         await using var till = new TestingTill();
         await till.StartAsync();
 
         Assert.Equal("testing", await till.HttpClient.GetStringAsync("/setting/Greeting"));
+        var allocation = till.Topology["postgres"].Plan.Allocation;
+        Assert.NotEqual(allocation.Port, allocation.PeerPort);
         foreach (var name in new[] { "Archive", "Till", "Stock", "OnlyForTesting" })
         {
-            Assert.Contains("Database=test_1;", await till.HttpClient.GetStringAsync($"/setting/ConnectionStrings.{name}"), StringComparison.Ordinal);
+            var address = new NpgsqlConnectionStringBuilder(await till.HttpClient.GetStringAsync($"/setting/ConnectionStrings.{name}"));
+            Assert.Equal(("test_1", allocation.PeerPort), (address.Database, address.Port));
         }
 
         Assert.Equal("127.0.0.1:6379,abortConnect=false", await till.HttpClient.GetStringAsync("/setting/ConnectionStrings.Cache"));
@@ -33,6 +37,7 @@ public sealed class ApplicationFixtureTests
         program.Topology.CrashReports.Accept();
     }
 
+    [AllowLinkFaults]
     private sealed class TestingTill() : ApplicationFixture<Settings>(Migration.FromFile("schema.sql"))
     {
         protected override DotnetApplicationSpec Configure(DotnetApplicationSpec spec) =>

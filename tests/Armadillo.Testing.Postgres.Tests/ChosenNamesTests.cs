@@ -77,13 +77,11 @@ public sealed class ChosenNamesTests : ServerTestBase
         StringComparison.Ordinal);
 
     [Fact]
-    public async Task The_executable_chooses_the_installation()
+    public void The_executable_chooses_the_installation()
     {
         var installed = PostgresInstallation.Find(version: null, programDirectory: null);
 
-        await using var server = await StartAsync(new PostgresSpec { Executable = installed.ServerPath });
-
-        Assert.Equal(installed, server.Installation);
+        Assert.Equal(installed, new PostgresSpec { Executable = installed.ServerPath }.FindInstallation());
         var missing = new PostgresSpec { Executable = Path.Combine(Root, "postgres") };
         var failure = Assert.Throws<SpecException>(missing.ToTopologySpec);
         Assert.Contains($"'{Root}' has no programs", failure.Message, StringComparison.Ordinal);

@@ -6,7 +6,7 @@ using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 namespace Armadillo.Testing.Postgres.Tests;
 
 [Slow]
-public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<ForeignServer>, IAsyncLifetime
+public sealed class ExistingServerTests(UntouchedServer foreign) : IClassFixture<UntouchedServer>, IAsyncLifetime
 {
     private const string Count = "SELECT count(*) FROM notes";
 
@@ -22,11 +22,9 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
         ],
     };
 
-    private string _dump = "";
+    public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task InitializeAsync() => _dump = await foreign.GetFirstDumpAsync();
-
-    public async Task DisposeAsync() => Assert.Equal(_dump, await foreign.DumpAsync());
+    public Task DisposeAsync() => foreign.AssertHasSameRolesAndDatabasesAsync();
 
     [Fact]
     public async Task The_rows_of_a_set_up_stay_for_its_class_and_other_classes_are_warned_or_get_other_databases()

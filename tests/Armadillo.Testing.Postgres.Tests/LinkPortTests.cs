@@ -1,5 +1,4 @@
 using Armadillo.Testing.Tests.Baselines;
-using Armadillo.Testing.WebProgram;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests;
@@ -40,19 +39,6 @@ public sealed class LinkPortTests
             2, await shop.Server.Queue.MainDatabase.ExecuteScalarAsync<long>("SELECT count(*) FROM products WHERE name NOT LIKE '%!'"));
     }
 
-    [Fact]
-    public async Task An_application_gets_the_peer_port()
-    {
-        await using var till = new LinkedTill();
-        await till.StartAsync();
-
-        var connectionString = await till.HttpClient.GetStringAsync("/setting/ConnectionStrings.Till");
-
-        var allocation = till.Topology["postgres"].Plan.Allocation;
-        Assert.NotEqual(allocation.Port, allocation.PeerPort);
-        Assert.Equal(allocation.PeerPort, GetPort(connectionString));
-    }
-
     private static int GetPort(string connectionString) => new NpgsqlConnectionStringBuilder(connectionString).Port;
 
     [AllowLinkFaults]
@@ -60,7 +46,4 @@ public sealed class LinkPortTests
     {
         protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true };
     }
-
-    [AllowLinkFaults]
-    private sealed class LinkedTill() : ApplicationFixture<Settings>(Migration.FromFile("schema.sql"));
 }

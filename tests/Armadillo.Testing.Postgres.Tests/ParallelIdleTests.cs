@@ -2,12 +2,13 @@ using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
-public sealed class ParallelIdleTests
+[Collection(nameof(NoteServer))]
+public sealed class ParallelIdleTests(SharedSeries<NoteServer> series)
 {
     [Fact]
     public async Task A_test_waits_for_its_own_database_and_not_for_that_of_another()
     {
-        await using var tests = new TestSeries<PostgresFixture>(() => new());
+        var tests = series.Tests;
 
         await tests.RunFailingAsync<TestDatabase>(async busy =>
         {

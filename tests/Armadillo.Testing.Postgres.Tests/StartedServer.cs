@@ -9,9 +9,9 @@ public abstract class StartedServer(PostgresSpec spec) : IAsyncLifetime
 
     public PostgresServer Server { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Server = await _services.GetRequiredService<IPostgresStarter>().StartAsync(spec);
+    public virtual async Task InitializeAsync() => Server = await _services.GetRequiredService<IPostgresStarter>().StartAsync(spec);
 
-    public async Task DisposeAsync()
+    public virtual async Task DisposeAsync()
     {
         // xUnit also disposes a fixture that could not start because the server is not installed.
         if (Server is not null)

@@ -7,16 +7,17 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>The connection of the reset stays open during tests, whose user is no superuser.</summary>
-public sealed class KeptConnectionTests : IClassFixture<SharedSeries<KeptConnectionTests.Notes>>, IAsyncLifetime
+[Collection(nameof(NoteServer))]
+public sealed class KeptConnectionTests : IAsyncLifetime
 {
     private const string Count = "SELECT count(*) FROM notes";
     private const string Insert = "INSERT INTO notes VALUES ('text')";
     private const string Backend = "SELECT pg_backend_pid()";
     private const string KeptBackends = $"SELECT pid FROM pg_stat_activity WHERE usename = '{ResetRole.Name}' AND datname = 'test_1'";
 
-    private readonly TestSeries<Notes> _tests;
+    private readonly TestSeries<NoteServer> _tests;
 
-    public KeptConnectionTests(SharedSeries<Notes> series)
+    public KeptConnectionTests(SharedSeries<NoteServer> series)
     {
         ResourceOwner.ForSetUp().Enter();
         _tests = series.Tests;
@@ -260,6 +261,4 @@ public sealed class KeptConnectionTests : IClassFixture<SharedSeries<KeptConnect
         await using var command = new NpgsqlCommand(sql, connection);
         return await command.ExecuteScalarAsync();
     }
-
-    public sealed class Notes() : PostgresFixture(Migration.FromSql("CREATE TABLE notes (text text)"));
 }

@@ -7,7 +7,8 @@ namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>The order in which a query without ORDER BY returns the seeded rows.</summary>
 [Slow]
-public sealed class RowOrderTests : IClassFixture<ForeignServer>
+[Collection(nameof(ForeignServer))]
+public sealed class RowOrderTests
 {
     /// <summary>The server puts short rows into the gaps that long ones have left in earlier pages.</summary>
     private const string Schema = """

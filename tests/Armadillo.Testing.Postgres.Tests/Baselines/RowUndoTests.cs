@@ -7,33 +7,52 @@ namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>The reset of large tables. After each test of a series, all rows are compared with those that it has found.</summary>
 [Slow]
-public sealed class RowUndoTests : IClassFixture<ForeignServer>
+[Collection(nameof(ForeignServer))]
+public sealed class RowUndoTests : IClassFixture<SharedSeries<RowUndoTests.TablesInUse>>
 {
     private const string MassInsert = "INSERT INTO keyless SELECT generate_series(100, 45000)";
 
     private readonly ForeignServer _foreign;
+    private readonly TestSeries<TablesInUse> _inUse;
     private readonly ITestOutputHelper _output;
 
     /// <summary>Each test here stands for the code between the tests of its series.</summary>
-    public RowUndoTests(ForeignServer foreign, ITestOutputHelper output)
+    public RowUndoTests(ForeignServer foreign, SharedSeries<TablesInUse> inUse, ITestOutputHelper output)
     {
-        (_foreign, _output) = (foreign, output);
+        (_foreign, _inUse, _output) = (foreign, inUse.Tests, output);
         ResourceOwner.ForSetUp().Enter();
     }
 
     private PostgresSpec Existing => new() { ExistingServer = _foreign.ConnectionString };
 
     [Fact]
-    public Task Only_changed_rows_are_written() => AssertUndoesRowsAsync(new PostgresSpec(), seed: 1);
+    public Task Only_changed_rows_are_written() => AssertUndoesRowsAsync(_inUse, seed: 1);
 
     [Fact]
-    public Task Only_changed_rows_are_written_on_an_existing_server() => AssertUndoesRowsAsync(Existing, seed: 2);
+    public async Task On_an_existing_server_only_changed_rows_are_written_and_an_untouched_table_is_not_rewritten()
+    {
+        const string Versions = "SELECT concat((SELECT sum(xmin::text::bigint) FROM small), (SELECT sum(xmin::text::bigint) FROM items))";
+        await using var tests = new TestSeries<TablesInUse>(() => new(Existing));
+        var tables = tests.Fixture;
+        await AssertUndoesRowsAsync(tests, seed: 2);
+        await tables.Application!.CloseAsync();
+
+        await RunAsync(tests, () => tables.RunAsync("UPDATE small SET id = id WHERE id = 1; DELETE FROM items WHERE id = 1"));
+        Assert.Equal("1", await tables.RunAsync("SELECT id FROM small LIMIT 1"));
+        var before = await tables.RunAsync(Versions);
+        await RunAsync(tests, () => tables.RunAsync("INSERT INTO parts (item) VALUES (7)"));
+
+        Assert.Equal(before, await tables.RunAsync(Versions));
+    }
 
     [Fact]
     [Needs("newest-postgres")]
     [MatrixOnly(nameof(Only_changed_rows_are_written))]
-    public Task Only_changed_rows_are_written_on_the_newest_server() =>
-        AssertUndoesRowsAsync(new PostgresSpec { Executable = Prerequisites.NewestPostgresServer }, seed: 3);
+    public async Task Only_changed_rows_are_written_on_the_newest_server()
+    {
+        await using var tests = new TestSeries<TablesInUse>(() => new(new() { Executable = Prerequisites.NewestPostgresServer }));
+        await AssertUndoesRowsAsync(tests, seed: 3);
+    }
 
     [Fact]
     public async Task A_mass_change_restarts_nothing_and_rows_are_undone_after_the_slow_path_and_after_a_kill()
@@ -59,33 +78,18 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         }
     }
 
-    [Fact]
-    public async Task An_untouched_table_of_an_existing_server_is_not_rewritten()
-    {
-        const string Versions = "SELECT concat((SELECT sum(xmin::text::bigint) FROM small), (SELECT sum(xmin::text::bigint) FROM items))";
-        await using var tests = new TestSeries<SeededTables>(() => new SeededTables(Existing));
-        var tables = tests.Fixture;
-        await RunAsync(tests, () => tables.RunAsync("UPDATE small SET id = id WHERE id = 1; DELETE FROM items WHERE id = 1"));
-        Assert.Equal("1", await tables.RunAsync("SELECT id FROM small LIMIT 1"));
-        var before = await tables.RunAsync(Versions);
-
-        await RunAsync(tests, () => tables.RunAsync("INSERT INTO parts (item) VALUES (7)"));
-
-        Assert.Equal(before, await tables.RunAsync(Versions));
-    }
-
     [Theory]
     [InlineData(false)]
     [MatrixData(true)]
     public async Task No_row_survives_that_an_application_writes_during_resets(bool isExisting)
     {
         const string Rows = "SELECT md5(string_agg(i::text, '' ORDER BY id)) FROM items i";
-        var spec = isExisting ? Existing : new PostgresSpec();
-        await using var tests = new TestSeries<SeededTables>(() => new SeededTables(spec) { HasApplication = true });
+        await using var existing = isExisting ? new TestSeries<TablesInUse>(() => new(Existing)) : null;
+        var tests = existing ?? _inUse;
         var tables = tests.Fixture;
         string? baseline = null;
         await tests.RunAsync(async () => baseline = await tables.RunAsync(Rows));
-        await using var application = tables.Application!;
+        var application = tables.Application!;
         var random = new Random(4);
 
         for (var round = 0; round < ResetRounds.Or(3); round++)
@@ -104,7 +108,8 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
     }
 
     /// <returns>The output of the test.</returns>
-    private static async Task<string> RunAsync(TestSeries<SeededTables> tests, Func<Task> bodyAsync)
+    private static async Task<string> RunAsync<TTables>(TestSeries<TTables> tests, Func<Task> bodyAsync)
+        where TTables : SeededTables
     {
         string? before = null;
         var output = await tests.RunAsync(async () =>
@@ -117,7 +122,7 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         return output;
     }
 
-    private static async Task AssertUndoesLateTransactionsAsync(TestSeries<SeededTables> tests)
+    private static async Task AssertUndoesLateTransactionsAsync(TestSeries<TablesInUse> tests)
     {
         var tables = tests.Fixture;
         foreach (var end in Matrix.Choose<string[]>(usual: ["COMMIT"], inMatrix: ["COMMIT", "ROLLBACK"]))
@@ -131,13 +136,12 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         }
     }
 
-    private async Task AssertUndoesRowsAsync(PostgresSpec spec, int seed)
+    private async Task AssertUndoesRowsAsync(TestSeries<TablesInUse> tests, int seed)
     {
-        await using var tests = new TestSeries<SeededTables>(() => new SeededTables(spec) { HasApplication = true });
         var tables = tests.Fixture;
         string? witnesses = null;
         await tests.RunAsync(async () => witnesses = await tables.RunAsync(SeededTables.Witnesses));
-        await using var application = tables.Application!;
+        var application = tables.Application!;
 
         // Each change once, a few at a time, and then random combinations.
         var random = new Random(seed);
@@ -155,5 +159,18 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
 
         Assert.Equal("", await RunAsync(tests, () => tables.RunAsync(MassInsert)));
         Assert.Equal(witnesses, await SeededTables.RunAsync(application, SeededTables.Witnesses));
+    }
+
+    public sealed class TablesInUse(PostgresSpec server) : SeededTables(server)
+    {
+        public TablesInUse()
+            : this(new PostgresSpec())
+        {
+        }
+
+        /// <summary>Stands for the connection of an application. It ends with the server.</summary>
+        public NpgsqlConnection? Application { get; private set; }
+
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken) => Application = await OpenAsync();
     }
 }

@@ -8,8 +8,7 @@ namespace Armadillo.Testing.Postgres.Tests.Baselines;
 [Slow]
 public sealed class RunningApplicationTests :
     IClassFixture<SharedSeries<RunningApplicationTests.SteadyShop>>,
-    IClassFixture<SharedSeries<RunningApplicationTests.RestartedShop>>,
-    IClassFixture<SharedSeries<RunningApplicationTests.BouncedShop>>
+    IClassFixture<SharedSeries<RunningApplicationTests.RestartedShop>>
 {
     private const string Schema = """
         CREATE TABLE users (id serial PRIMARY KEY, name text);
@@ -19,20 +18,21 @@ public sealed class RunningApplicationTests :
         INSERT INTO b VALUES (0);
         CREATE SEQUENCE blocks INCREMENT 10;
         CREATE SEQUENCE tickets CACHE 20;
+        CREATE TABLE members (id serial PRIMARY KEY, name text);
+        INSERT INTO members (name) SELECT md5(n::text) FROM generate_series(1, 1000) n;
+        ALTER TABLE members ADD COLUMN added integer DEFAULT 7;
         """;
 
     private const string Users = "SELECT string_agg(id || ' ' || name, ', ' ORDER BY id) FROM users";
 
     private readonly TestSeries<SteadyShop> _steady;
     private readonly TestSeries<RestartedShop> _restarted;
-    private readonly TestSeries<BouncedShop> _bounced;
 
     /// <summary>Each test here stands for the code between the tests of its series.</summary>
-    public RunningApplicationTests(
-        SharedSeries<SteadyShop> steady, SharedSeries<RestartedShop> restarted, SharedSeries<BouncedShop> bounced)
+    public RunningApplicationTests(SharedSeries<SteadyShop> steady, SharedSeries<RestartedShop> restarted)
     {
         ResourceOwner.ForSetUp().Enter();
-        (_steady, _restarted, _bounced) = (steady.Tests, restarted.Tests, bounced.Tests);
+        (_steady, _restarted) = (steady.Tests, restarted.Tests);
     }
 
     [Fact]
@@ -165,14 +165,13 @@ public sealed class RunningApplicationTests :
     [Fact]
     public async Task A_database_that_is_created_between_tests_joins_the_baseline()
     {
-        await using var tests = new TestSeries<Shop>(() => new Shop());
-        await tests.RunAsync(() => { });
-        var database = await tests.Fixture.GetServer<PostgresServer>().CreateDatabaseAsync();
+        await _restarted.RunAsync(() => { });
+        await using var database = await _restarted.Fixture.GetServer<PostgresServer>().CreateDatabaseAsync();
         await database.ExecuteAsync("INSERT INTO users (name) VALUES ('of the class')");
 
         foreach (var change in new[] { "DELETE FROM users", "DROP TABLE users" })
         {
-            await tests.RunAsync(() => database.ExecuteAsync(change));
+            await _restarted.RunAsync(() => database.ExecuteAsync(change));
             Assert.Equal("1 of the class", await database.ExecuteScalarAsync<string>(Users));
         }
     }
@@ -180,13 +179,13 @@ public sealed class RunningApplicationTests :
     [Fact]
     public async Task What_a_test_leaves_on_the_console_of_PgBouncer_is_undone()
     {
-        await _bounced.RunAsync(static () => { });
-        var server = _bounced.Fixture.GetServer<PostgresServer>();
-        var pooled = $"{_bounced.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false";
+        await _restarted.RunAsync(static () => { });
+        var server = _restarted.Fixture.GetServer<PostgresServer>();
+        var pooled = $"{_restarted.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false";
 
         foreach (var command in new[] { "PAUSE test_1", "DISABLE test_1", "SET max_client_conn = 0", "PAUSE" })
         {
-            var output = await _bounced.RunAsync(async () =>
+            var output = await _restarted.RunAsync(async () =>
             {
                 await using (var connection = new NpgsqlConnection(pooled))
                 {
@@ -203,21 +202,21 @@ public sealed class RunningApplicationTests :
     [Fact]
     public async Task A_database_that_PgBouncer_hides_because_it_is_idle_does_not_stay_paused()
     {
-        await _bounced.RunAsync(static () => { });
-        var console = _bounced.Fixture.GetServer<PostgresServer>().PgBouncerConsole!;
+        await _restarted.RunAsync(static () => { });
+        var console = _restarted.Fixture.GetServer<PostgresServer>().PgBouncerConsole!;
 
         Assert.Contains("the test left database idle paused", await RunAsync("PAUSE idle"), StringComparison.Ordinal);
         Assert.Contains("the test left database idle disabled", await RunAsync("DISABLE idle"), StringComparison.Ordinal);
         Assert.Equal("", await RunAsync("PAUSE idle", "RESUME idle"));
 
-        Task<string> RunAsync(params string[] commands) => _bounced.RunAsync(async () =>
+        Task<string> RunAsync(params string[] commands) => _restarted.RunAsync(async () =>
         {
             foreach (var command in commands)
             {
                 await console.ExecuteAsync(command);
             }
 
-            await _bounced.Fixture.Topology.WaitForAsync(
+            await _restarted.Fixture.Topology.WaitForAsync(
                 "the database is hidden",
                 token => console.ExecuteAsync("SHOW DATABASES", token),
                 rows => rows.All(row => row["name"] != "idle"));
@@ -256,14 +255,14 @@ public sealed class RunningApplicationTests :
     [Fact]
     public async Task No_test_gets_a_pooled_connection_to_a_PgBouncer_that_was_restarted()
     {
-        await _bounced.RunAsync(static () => { });
-        var server = _bounced.Fixture.GetServer<PostgresServer>();
+        await _restarted.RunAsync(static () => { });
+        var server = _restarted.Fixture.GetServer<PostgresServer>();
         Func<Task>[] changes =
             [() => server.PgBouncerConsole!.ExecuteAsync("DISABLE test_1"), () => server.PgBouncer!.KillAsync(), () => Task.CompletedTask];
 
         foreach (var change in changes)
         {
-            await _bounced.RunAsync(async () =>
+            await _restarted.RunAsync(async () =>
             {
                 await using (var connection = new NpgsqlConnection(server.PgBouncer!.Access["connectionString"]))
                 {
@@ -311,18 +310,41 @@ public sealed class RunningApplicationTests :
     [Fact]
     public async Task A_table_does_not_grow_with_each_reset()
     {
-        await using var tests = await Series.StartAsync(() => new Shop());
-        await tests.Fixture.RunAsync("INSERT INTO users (name) SELECT md5(n::text) FROM generate_series(1, 1000) n");
-        await tests.Fixture.RunAsync("ALTER TABLE users ADD COLUMN added integer DEFAULT 7");
-        var size = await tests.Fixture.RunAsync("SELECT pg_relation_size('users')");
+        var (shop, size) = (_steady.Fixture, "");
+        await _steady.RunAsync(async () => size = await shop.RunAsync("SELECT pg_relation_size('members')"));
 
         for (var test = 0; test < 12; test++)
         {
-            Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync("DELETE FROM users WHERE id = 1")));
+            Assert.Equal("", await _steady.RunAsync(() => shop.RunAsync("DELETE FROM members WHERE id = 1")));
         }
 
-        Assert.Equal("True", await tests.Fixture.RunAsync($"SELECT pg_relation_size('users') < 6 * {size}"));
-        Assert.Equal("7000", await tests.Fixture.RunAsync("SELECT sum(added) FROM users"));
+        Assert.Equal("True", await shop.RunAsync($"SELECT pg_relation_size('members') < 6 * {size}"));
+        Assert.Equal("7000", await shop.RunAsync("SELECT sum(added) FROM members"));
+    }
+
+    [Fact]
+    public async Task The_crash_of_a_backend_is_not_taken_for_a_termination()
+    {
+        await _restarted.RunAsync(static () => { });
+        var server = _restarted.Fixture.GetServer<PostgresServer>();
+        await using var pool = NpgsqlDataSource.Create(server.Instance.Access["connectionString"]);
+        await using var insert = pool.CreateCommand("INSERT INTO users DEFAULT VALUES RETURNING id");
+
+        var output = await _restarted.RunAsync(async () =>
+        {
+            await using var victim = await pool.OpenConnectionAsync();
+            await insert.ExecuteScalarAsync();
+            using var backend = System.Diagnostics.Process.GetProcessById(victim.ProcessID);
+            backend.Kill();
+            await server.Topology.WaitForAsync(
+                "the server has ended its other sessions",
+                async token => await Record.ExceptionAsync(() => insert.ExecuteScalarAsync(token)) is not null,
+                static hasFailed => hasFailed);
+            await server.Topology.WaitForAsync("the server has recovered", token => insert.ExecuteScalarAsync(token));
+        });
+
+        Assert.Contains("slow reset of db: the server restarted its processes", output, StringComparison.Ordinal);
+        await _restarted.RunAsync(async () => Assert.Equal(1, await insert.ExecuteScalarAsync()));
     }
 
     private static ServerSpec StartWith(string sql) => new("sh", "-c", "psql -Xq -c \"$0\" \"$DB\" && echo up && exec sleep 1000", sql)
@@ -335,11 +357,9 @@ public sealed class RunningApplicationTests :
     /// <summary>For tests without a slow reset, which would end the held connection.</summary>
     public sealed class SteadyShop : Shop;
 
-    public sealed class RestartedShop : Shop;
-
-    public sealed class BouncedShop : Shop
+    public sealed class RestartedShop : Shop
     {
-        public BouncedShop() => HasPgBouncer = true;
+        public RestartedShop() => HasPgBouncer = true;
     }
 
     public class Shop(params ITopologySpec[] applications) : SystemFixture(

@@ -3,7 +3,7 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>Tables with so many rows that the reset undoes only the changed ones, and changes to them.</summary>
-internal sealed class SeededTables(PostgresSpec server)
+public class SeededTables(PostgresSpec server)
     : SystemFixture(server with { Name = "db", Superuser = true, Migrations = [Migration.FromSql(Schema)] })
 {
     /// <summary>
@@ -81,11 +81,6 @@ internal sealed class SeededTables(PostgresSpec server)
         "UPDATE small SET id = id WHERE id = 1 + # % 200",
     ];
 
-    /// <summary>Stands for the connection of an application.</summary>
-    public NpgsqlConnection? Application { get; private set; }
-
-    public bool HasApplication { get; init; }
-
     public async Task<string?> RunAsync(string sql)
     {
         await using var connection = await OpenAsync();
@@ -104,10 +99,7 @@ internal sealed class SeededTables(PostgresSpec server)
         return result?.ToString();
     }
 
-    protected override async Task OnStartedAsync(CancellationToken cancellationToken) =>
-        Application = HasApplication ? await OpenAsync() : null;
-
-    private async Task<NpgsqlConnection> OpenAsync()
+    protected async Task<NpgsqlConnection> OpenAsync()
     {
         var connection = new NpgsqlConnection($"{this["db"].Access["connectionString"]};Pooling=false");
         await connection.OpenAsync();

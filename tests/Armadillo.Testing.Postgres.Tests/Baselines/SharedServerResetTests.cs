@@ -5,19 +5,25 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>Equal fixtures share a server, and code that has no turn on it creates databases there.</summary>
-public sealed class SharedServerResetTests
+public sealed class SharedServerResetTests : IClassFixture<SharedSeries<NoteServer>>
 {
     private const string Count = "SELECT count(*) FROM notes";
     private const string Insert = "INSERT INTO notes VALUES ('text')";
 
+    private readonly SharedSeries<NoteServer> _series;
+
     /// <summary>Each test here stands for the code between the tests of its series.</summary>
-    public SharedServerResetTests() => ResourceOwner.ForSetUp().Enter();
+    public SharedServerResetTests(SharedSeries<NoteServer> series)
+    {
+        ResourceOwner.ForSetUp().Enter();
+        _series = series;
+    }
 
     [Fact]
     public async Task The_database_of_a_class_joins_the_baseline_with_its_own_first_test_and_not_with_that_of_another_class()
     {
-        await using var tests = new TestSeries<Notes>(() => new Notes());
-        await using var second = tests.Create(() => new Notes());
+        var tests = _series.Tests;
+        await using var second = tests.Create(() => new NoteServer());
         var (hasBegun, mayEnd) = (new TaskCompletionSource(), new TaskCompletionSource());
         await tests.RunAsync(() => Task.CompletedTask, [second]);
 
@@ -27,7 +33,7 @@ public sealed class SharedServerResetTests
             return mayEnd.Task;
         });
         await hasBegun.Task;
-        var database = await second.CreateDatabaseAsync();
+        await using var database = await second.CreateDatabaseAsync();
         mayEnd.SetResult();
         await running;
         await tests.RunAsync(() => database.ExecuteAsync(Insert));
@@ -40,8 +46,8 @@ public sealed class SharedServerResetTests
     [Fact]
     public async Task The_database_of_a_class_survives_and_is_reset_when_the_baseline_of_another_class_has_got_it_first()
     {
-        await using var tests = await Series.StartAsync(() => new Notes());
-        var seeding = new ClassSeries<Notes>(tests, "Seeding");
+        await using var tests = await Series.StartAsync(() => new NoteServer());
+        var seeding = new ClassSeries<NoteServer>(tests, "Seeding");
         var database = await tests.Fixture.CreateDatabaseAsync();
         await seeding.BeginSetUpAsync(async () =>
         {
@@ -60,7 +66,8 @@ public sealed class SharedServerResetTests
     [Fact]
     public async Task The_databases_of_classes_that_have_ended_leave_the_baseline()
     {
-        await using var tests = await Series.StartAsync(() => new Notes());
+        var tests = _series.Tests;
+        await tests.RunAsync(static () => { });
         for (var testClass = 0; testClass < 3; testClass++)
         {
             await using var database = await tests.Fixture.CreateDatabaseAsync();
@@ -72,6 +79,4 @@ public sealed class SharedServerResetTests
             });
         }
     }
-
-    private sealed class Notes() : PostgresFixture(Migration.FromSql("CREATE TABLE notes (text text)"));
 }

@@ -4,9 +4,16 @@ using Armadillo.Testing.Tests.Baselines;
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 [Slow]
+[Collection(nameof(NoteServer))]
 public sealed class TemplateCopyTests : ServerTestBase
 {
-    public TemplateCopyTests() => ResourceOwner.ForSetUp().Enter();
+    private readonly SharedSeries<NoteServer> _series;
+
+    public TemplateCopyTests(SharedSeries<NoteServer> series)
+    {
+        ResourceOwner.ForSetUp().Enter();
+        _series = series;
+    }
 
     [Fact]
     public async Task A_copy_has_the_unlogged_rows_after_a_slow_reset_a_kill_and_a_restart()
@@ -47,7 +54,7 @@ public sealed class TemplateCopyTests : ServerTestBase
     [Fact]
     public async Task A_new_database_gets_other_advice_than_a_new_table()
     {
-        await using var tests = new TestSeries<PostgresFixture>(() => new());
+        var tests = _series.Tests;
         foreach (var (sql, advice) in new[] { ("CREATE DATABASE tenant", "databases or roles"), ("CREATE TABLE t ()", "KeepNewObjects") })
         {
             ServerBaseline? baseline = null;

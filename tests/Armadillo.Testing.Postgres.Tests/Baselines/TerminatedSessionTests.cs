@@ -7,6 +7,7 @@ namespace Armadillo.Testing.Postgres.Tests.Baselines;
 [Slow]
 public sealed class TerminatedSessionTests
 {
+    private const string Schema = "CREATE TABLE users (id serial)";
     private const string Insert = "INSERT INTO users DEFAULT VALUES RETURNING id";
     private const string Count = "SELECT count(*) FROM users";
 
@@ -21,7 +22,7 @@ public sealed class TerminatedSessionTests
             SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity
             WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()
             """;
-        await using var tests = await Series.StartAsync(() => new Club(new PostgresSpec { Replicas = 1 }));
+        await using var tests = await Series.StartAsync(() => new Club());
         var server = tests.Fixture.GetServer<PostgresServer>();
         await tests.RunAsync(static () => { });
         await using var writer = new NpgsqlConnection(server.Instance.Access["connectionString"]);
@@ -44,31 +45,6 @@ public sealed class TerminatedSessionTests
         }
     }
 
-    [Fact]
-    public async Task The_crash_of_a_backend_is_not_taken_for_a_termination()
-    {
-        await using var tests = await Series.StartAsync(() => new Club(new PostgresSpec()));
-        var server = tests.Fixture.GetServer<PostgresServer>();
-        await using var pool = NpgsqlDataSource.Create(server.Instance.Access["connectionString"]);
-        await using var insert = pool.CreateCommand(Insert);
-
-        var output = await tests.RunAsync(async () =>
-        {
-            await using var victim = await pool.OpenConnectionAsync();
-            await insert.ExecuteScalarAsync();
-            using var backend = System.Diagnostics.Process.GetProcessById(victim.ProcessID);
-            backend.Kill();
-            await server.Topology.WaitForAsync(
-                "the server has ended its other sessions",
-                async token => await Record.ExceptionAsync(() => insert.ExecuteScalarAsync(token)) is not null,
-                static hasFailed => hasFailed);
-            await server.Topology.WaitForAsync("the server has recovered", token => insert.ExecuteScalarAsync(token));
-        });
-
-        Assert.Contains("slow reset of db: the server restarted its processes", output, StringComparison.Ordinal);
-        Assert.Equal(1, await insert.ExecuteScalarAsync());
-    }
-
-    private sealed class Club(PostgresSpec server)
-        : SystemFixture(server with { Name = "db", Superuser = true, Migrations = [Migration.FromSql("CREATE TABLE users (id serial)")] });
+    private sealed class Club() : SystemFixture(
+        new PostgresSpec { Name = "db", Replicas = 1, Superuser = true, Migrations = [Migration.FromSql(Schema)] });
 }

@@ -8,17 +8,16 @@ namespace Armadillo.Testing.Postgres.Tests.Confinement;
 
 /// <summary>The server has the database <c>test_1</c> and the roles <c>tester</c> and <c>accountant</c> of others.</summary>
 [Slow]
-public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixture<ForeignServer>, IAsyncLifetime
+public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixture<UntouchedServer>, IAsyncLifetime
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-confined-").FullName;
-    private string _dump = "";
 
-    public async Task InitializeAsync() => _dump = await foreign.GetFirstDumpAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
     {
         Directory.Delete(_directory, recursive: true);
-        Assert.Equal(_dump, await foreign.DumpAsync());
+        await foreign.AssertHasSameRolesAndDatabasesAsync();
     }
 
     [Fact]

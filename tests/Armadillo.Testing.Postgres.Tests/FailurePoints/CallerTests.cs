@@ -9,7 +9,8 @@ namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
 /// <summary>Whose requests hit a point.</summary>
 [Needs("pgbouncer")]
 [Slow]
-public sealed class CallerTests(SharedSeries<ObservedBank> series) : IClassFixture<SharedSeries<ObservedBank>>
+[Collection(nameof(BankSeries))]
+public sealed class CallerTests(SharedSeries<ObservedBank> series)
 {
     private static readonly Fail _conflict = PostgresErrors.SerializationFailure.Once();
 

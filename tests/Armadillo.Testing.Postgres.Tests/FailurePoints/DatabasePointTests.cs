@@ -44,6 +44,22 @@ public sealed class DatabasePointTests(ObservedBank bank, TestDatabase database)
         await Assert.ThrowsAsync<PostgresException>(() => database.ExecuteAsync(Order));
     }
 
+    [Theory]
+    [InlineData("public.orders", "orders", 1)]
+    [InlineData("public.orders", "public.\"orders\"", 1)]
+    [InlineData("public.orders", "archive.orders", 0)]
+    [InlineData("\"archive\".*", "Archive.orders", 1)]
+    [InlineData("archive.orders", "orders", 0)]
+    public async Task A_table_may_have_a_schema(string selected, string written, int count)
+    {
+        await database.ExecuteAsync("CREATE SCHEMA archive; CREATE TABLE archive.orders (id int)");
+        var point = await database.FailurePoints.SetAsync(Requests.Writing(selected), PostgresErrors.Deadlock.AllowNoEffect());
+
+        await ObserveAsync(() => database.ExecuteAsync($"INSERT INTO {written} SELECT id FROM archive.orders"));
+
+        Assert.Equal(count, await point.CountHitsAsync());
+    }
+
     [Fact]
     public async Task A_test_that_shares_the_server_cannot_crash_it()
     {
@@ -88,8 +104,8 @@ public sealed class DatabasePointTests(ObservedBank bank, TestDatabase database)
 /// <summary>The points of tests that have their server to themselves.</summary>
 [Needs("pgbouncer")]
 [Slow]
-public sealed class ServerPointTests(ForeignServer foreign, SharedSeries<ObservedBank> series)
-    : IClassFixture<ForeignServer>, IClassFixture<SharedSeries<ObservedBank>>
+[Collection(nameof(BankSeries))]
+public sealed class ServerPointTests(ForeignServer foreign, SharedSeries<ObservedBank> series) : IClassFixture<ForeignServer>
 {
     [Fact]
     public async Task A_crash_at_a_request_has_its_report_and_the_next_test_finds_the_server_running()

@@ -7,7 +7,9 @@ namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
 
 /// <summary>The query fails for real at the second account, while its balance is zero.</summary>
 [Needs("pgbouncer")]
-public sealed class LateErrorTests(TestDatabase database) : IClassFixture<ObservedBank>
+[ExclusiveAccess]
+[Collection(nameof(ObservedBank))]
+public sealed class LateErrorTests(TestDatabase database)
 {
     private const string Query = "SELECT 700 / balance FROM accounts";
 

@@ -8,7 +8,9 @@ namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
 
 /// <summary>Provokes each error for real, and then injects it. The full disk is in the tests of disk faults.</summary>
 [Needs("pgbouncer")]
-public sealed class NamedErrorTests(TestDatabase database) : IClassFixture<ObservedBank>
+[ExclusiveAccess]
+[Collection(nameof(ObservedBank))]
+public sealed class NamedErrorTests(TestDatabase database)
 {
     private const string Withdraw = "UPDATE accounts SET balance = 0 WHERE id = 1";
 

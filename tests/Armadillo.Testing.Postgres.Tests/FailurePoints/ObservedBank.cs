@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Armadillo.Testing.Tests.Baselines;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
@@ -70,3 +71,10 @@ public class ObservedBank() : PostgresFixture(SqlMigration.FromSql(Schema))
 
     protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true, Superuser = true };
 }
+
+/// <summary>For classes that change only rows, which the reset undoes for less than a new database costs.</summary>
+[CollectionDefinition(nameof(ObservedBank))]
+public sealed class ExclusiveBank : ICollectionFixture<ObservedBank>;
+
+[CollectionDefinition(nameof(BankSeries))]
+public sealed class BankSeries : ICollectionFixture<SharedSeries<ObservedBank>>;

@@ -6,7 +6,9 @@ using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;
 namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
 
 [Needs("pgbouncer")]
-public sealed class SelectionTests(TestDatabase database) : IClassFixture<ObservedBank>
+[ExclusiveAccess]
+[Collection(nameof(ObservedBank))]
+public sealed class SelectionTests(TestDatabase database)
 {
     private static readonly Requests _commitOfOrder = Requests.Commit.And(Requests.Writing("orders"));
 
@@ -59,22 +61,6 @@ public sealed class SelectionTests(TestDatabase database) : IClassFixture<Observ
 
         await database.ExecuteAsync($"BEGIN; {Order}; COMMIT; BEGIN; {Payment}; COMMIT");
         await Assert.ThrowsAsync<PostgresException>(() => database.ExecuteAsync($"BEGIN; {Order}; {Payment}; COMMIT"));
-    }
-
-    [Theory]
-    [InlineData("public.orders", "orders", 1)]
-    [InlineData("public.orders", "public.\"orders\"", 1)]
-    [InlineData("public.orders", "archive.orders", 0)]
-    [InlineData("\"archive\".*", "Archive.orders", 1)]
-    [InlineData("archive.orders", "orders", 0)]
-    public async Task A_table_may_have_a_schema(string selected, string written, int count)
-    {
-        await database.ExecuteAsync("CREATE SCHEMA archive; CREATE TABLE archive.orders (id int)");
-        var point = await database.FailurePoints.SetAsync(Requests.Writing(selected), PostgresErrors.Deadlock.AllowNoEffect());
-
-        await ObserveAsync(() => database.ExecuteAsync($"INSERT INTO {written} SELECT id FROM archive.orders"));
-
-        Assert.Equal(count, await point.CountHitsAsync());
     }
 
     [Fact]

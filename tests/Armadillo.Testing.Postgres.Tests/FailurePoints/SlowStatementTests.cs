@@ -6,7 +6,9 @@ using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;
 namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
 
 [Needs("pgbouncer")]
-public sealed class SlowStatementTests(TestDatabase database) : IClassFixture<ObservedBank>
+[ExclusiveAccess]
+[Collection(nameof(ObservedBank))]
+public sealed class SlowStatementTests(TestDatabase database)
 {
     [Theory]
     [InlineData(Order, false)]

@@ -7,7 +7,9 @@ namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
 
 /// <summary>However a statement is sent, an injected error leaves what that of a trigger leaves.</summary>
 [Needs("pgbouncer")]
-public sealed class StatementShapeTests(TestDatabase database) : IClassFixture<ObservedBank>
+[ExclusiveAccess]
+[Collection(nameof(ObservedBank))]
+public sealed class StatementShapeTests(TestDatabase database)
 {
     private readonly List<string?> _seen = [];
 

@@ -20,8 +20,8 @@ public sealed class UndeclaredFixtureTests
     [Fact]
     public async Task The_database_of_a_test_that_takes_its_fixture_from_a_static_field_is_not_reset_by_other_tests()
     {
-        await using var tests = new TestSeries<Notes>(() => new Notes(), Level1Run.Create());
-        await using var inStaticField = tests.Create(() => new Notes());
+        await using var tests = new TestSeries<NoteServer>(() => new NoteServer(), Level1Run.Create());
+        await using var inStaticField = tests.Create(() => new NoteServer());
 
         await tests.RunAsync(
             async () =>
@@ -36,7 +36,7 @@ public sealed class UndeclaredFixtureTests
     [Fact]
     public async Task A_test_that_takes_the_server_from_a_static_field_has_it_to_itself_and_is_undone()
     {
-        await using var tests = new TestSeries<Notes>(() => new Notes(), Level1Run.Create());
+        await using var tests = new TestSeries<NoteServer>(() => new NoteServer(), Level1Run.Create());
 
         for (var test = 0; test < 2; test++)
         {
@@ -69,6 +69,4 @@ public sealed class UndeclaredFixtureTests
     {
         protected override void ConfigureWebHost(IWebHostBuilder builder) => builder.UseSetting("Database", postgres.ConnectionString);
     }
-
-    private sealed class Notes() : PostgresFixture(Migration.FromSql("CREATE TABLE notes (text text)"));
 }

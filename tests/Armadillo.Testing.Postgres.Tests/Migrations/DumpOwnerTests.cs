@@ -9,7 +9,8 @@ namespace Armadillo.Testing.Postgres.Tests.Migrations;
 
 /// <summary>Loads what pg_dump writes for the database of a superuser.</summary>
 [Slow]
-public sealed class DumpOwnerTests : ServerTestBase, IClassFixture<ForeignServer>
+[Collection(nameof(ForeignServer))]
+public sealed class DumpOwnerTests : ServerTestBase
 {
     private const string Teas = "CREATE TABLE teas (id serial, name text); CREATE TABLE cups (size int);";
 

@@ -4,7 +4,9 @@ using Armadillo.Testing.RequestFailures;
 namespace Armadillo.Testing.Postgres.Tests.Recordings;
 
 [Needs("pgbouncer")]
-public sealed class MisspelledTableTests(TestDatabase database) : IClassFixture<ObservedBank>
+[ExclusiveAccess]
+[Collection(nameof(ObservedBank))]
+public sealed class MisspelledTableTests(TestDatabase database)
 {
     [Theory]
     [InlineData("Order", "orders")]

@@ -161,7 +161,8 @@ public sealed class DatabaseRecordingTests(ObservedBank bank, TestDatabase datab
 /// <summary>The recordings of a test that has its servers to itself.</summary>
 [Needs("pgbouncer")]
 [ExclusiveAccess]
-public sealed class ServerRecordingTests(ObservedBank bank, TestDatabase database) : IClassFixture<ObservedBank>
+[Collection(nameof(ObservedBank))]
+public sealed class ServerRecordingTests(ObservedBank bank, TestDatabase database)
 {
     [Fact]
     public async Task A_recording_agrees_with_the_statement_log()

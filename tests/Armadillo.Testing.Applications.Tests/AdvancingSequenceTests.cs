@@ -45,10 +45,18 @@ public sealed class AdvancingSequenceTests
     }
 
     [Fact]
-    public async Task The_IDs_of_MariaDB_never_repeat()
+    public async Task VerifyReset_accepts_the_advanced_counters_of_both_servers_and_the_IDs_of_MariaDB_never_repeat()
     {
-        await using var tests = new TestSeries<Garden>(() => new MariaDbGarden());
+        await using var tests = new TestSeries<Garden>(() => new VerifiedGarden());
+        var garden = tests.Fixture;
+        await tests.RunAsync(async () =>
+        {
+            await garden.QueryAsync($"{Insert}; SELECT nextval(numbers)");
+            await ShopDatabase.RunAsync(garden.GetServer<PostgresServer>().ConnectionString, $"{Insert}; SELECT nextval('countdown')");
+        });
+        garden.Servers.StopVerifying();
 
+        await tests.RunAsync(async () => Assert.Equal(3, await garden.QueryAsync(Insert)));
         await CheckAsync(
             tests,
             ["SELECT nextval(numbers)", Insert],
@@ -60,27 +68,12 @@ public sealed class AdvancingSequenceTests
 
     [Fact]
     [Needs("mysql")]
-    [MatrixOnly(nameof(The_IDs_of_MariaDB_never_repeat))]
+    [MatrixOnly(nameof(VerifyReset_accepts_the_advanced_counters_of_both_servers_and_the_IDs_of_MariaDB_never_repeat))]
     public async Task The_IDs_of_MySQL_never_repeat()
     {
         await using var tests = new TestSeries<Garden>(() => new MySqlGarden());
 
         await CheckAsync(tests, [Insert], "TRUNCATE plants");
-    }
-
-    [Fact]
-    public async Task VerifyReset_accepts_the_advanced_counters_of_both_servers()
-    {
-        await using var tests = new TestSeries<Garden>(() => new VerifiedGarden());
-        var garden = tests.Fixture;
-
-        await tests.RunAsync(async () =>
-        {
-            await garden.QueryAsync($"{Insert}; SELECT nextval(numbers)");
-            await ShopDatabase.RunAsync(garden.GetServer<PostgresServer>().ConnectionString, $"{Insert}; SELECT nextval('countdown')");
-        });
-
-        await tests.RunAsync(async () => Assert.Equal(3, await garden.QueryAsync(Insert)));
     }
 
     [Theory]

@@ -182,6 +182,17 @@ public sealed class BaselineApplicationTests
     }
 
     [Fact]
+    public async Task The_baseline_waits_for_an_application_that_computes_before_it_writes_its_seed()
+    {
+        await using var system = await TestSystem.CreateAsync(new RedisSpec());
+        using var host = await system.StartApplicationAsync(services => services.AddHostedService(_ => new BusyMigrator(system)));
+
+        await system.ResetAsync();
+
+        Assert.Equal("tea", await ShopCache.ListAsync(system.ConnectionString));
+    }
+
+    [Fact]
     public async Task Both_forms_at_once_are_refused()
     {
         await using var fixture = new RedisFixture
@@ -314,6 +325,23 @@ public sealed class BaselineApplicationTests
         {
             await ((ITopologyFixture)fixture).StartForCallerAsync(CancellationToken.None);
             return fixture is MariaDbFixture mariaDb ? mariaDb.ConnectionString : ((PostgresFixture)fixture).ConnectionString;
+        }
+    }
+
+    private sealed class BusyMigrator(TestSystem system) : BackgroundService
+    {
+        private readonly string _connectionString = system.ConnectionString;
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            // The input of the test: several quiet periods without any sign on the server.
+            var watch = System.Diagnostics.Stopwatch.StartNew();
+            while (watch.Elapsed < TimeSpan.FromSeconds(1.5))
+            {
+                Thread.SpinWait(1000);
+            }
+
+            return ShopCache.AddAsync(_connectionString, "tea");
         }
     }
 

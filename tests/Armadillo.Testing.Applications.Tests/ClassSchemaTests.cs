@@ -6,7 +6,8 @@ using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 namespace Armadillo.Testing.Applications.Tests;
 
 /// <summary>Classes whose set-ups create a schema or a database.</summary>
-public sealed class ClassSchemaTests
+[Collection(nameof(ExistingServers))]
+public sealed class ClassSchemaTests(ExistingServers existing)
 {
     private const string Count = "SELECT count(*) FROM orders";
 
@@ -37,7 +38,7 @@ public sealed class ClassSchemaTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_schema_and_the_database_of_a_class_are_dropped_without_a_restart(bool isMariaDb)
+    public async Task The_schema_of_a_class_is_dropped_without_a_restart_comes_back_for_its_tests_and_reaches_no_other(bool isMariaDb)
     {
         await using var tests = await Series.StartAsync(() => new ShopDatabase(CreateSpec(isMariaDb)) { VerifyReset = true });
         var shop = tests.Fixture;
@@ -57,22 +58,15 @@ public sealed class ClassSchemaTests
         }
 
         Assert.False(output.Contains("slow reset", StringComparison.Ordinal), output);
-    }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_class_gets_its_dropped_table_back_and_a_change_that_no_drop_undoes_reaches_no_other(bool isMariaDb)
-    {
-        await using var tests = await Series.StartAsync(() => new ShopDatabase(CreateSpec(isMariaDb)));
-        var shop = tests.Fixture;
-        var (first, second) = (new ClassSeries<ShopDatabase>(tests, "First"), new ClassSeries<ShopDatabase>(tests, "Second"));
-
-        await first.SetUpAsync(() => shop.RunAsync("CREATE TABLE notes AS SELECT 7 AS id"));
+        shop.StopVerifying();
+        var (third, fourth) = (new ClassSeries<ShopDatabase>(tests, "Third"), new ClassSeries<ShopDatabase>(tests, "Fourth"));
+        await third.SetUpAsync(() => shop.RunAsync("CREATE TABLE notes AS SELECT 7 AS id"));
         await tests.RunFailingAsync(() => shop.RunAsync("SELECT id FROM notes"));
-        await first.RunAsync(async () => Assert.Equal("7", await shop.RunAsync("SELECT id FROM notes")));
-        await second.SetUpAsync(() => shop.RunAsync("CREATE TABLE notes (id int); ALTER TABLE orders ADD note text"));
+        await third.RunAsync(async () => Assert.Equal("7", await shop.RunAsync("SELECT id FROM notes")));
 
+        // No drop undoes this change.
+        await fourth.SetUpAsync(() => shop.RunAsync("CREATE TABLE notes (id int); ALTER TABLE orders ADD note text"));
         await tests.RunFailingAsync(() => shop.RunAsync("SELECT note FROM orders"));
     }
 
@@ -81,8 +75,7 @@ public sealed class ClassSchemaTests
     [InlineData(true)]
     public async Task On_an_existing_server_classes_share_their_set_ups_and_teardowns_with_a_warning(bool isMariaDb)
     {
-        await using var owner = await TestSystem.CreateAsync(CreateSpec(isMariaDb));
-        var address = owner.ConnectionString;
+        var address = await existing.GetAddressAsync(isMariaDb ? "mariadb" : "postgres");
         ITopologySpec spec = isMariaDb ? new MariaDbSpec { ExistingServer = address } : new PostgresSpec { ExistingServer = address };
         var warnings = new RunWarnings();
         await using var tests = await Series.StartAsync(() => new ShopDatabase(spec), warnings.CreateRun());
@@ -108,8 +101,7 @@ public sealed class ClassSchemaTests
     [Fact]
     public async Task On_an_existing_server_the_database_of_a_class_is_there_for_each_of_its_tests()
     {
-        await using var owner = await TestSystem.CreateAsync(CreateSpec(isMariaDb: false));
-        var spec = new PostgresSpec { ExistingServer = owner.ConnectionString };
+        var spec = new PostgresSpec { ExistingServer = await existing.GetAddressAsync("postgres") };
         await using var tests = await Series.StartAsync(() => new ShopDatabase(spec));
         var series = new ClassSeries<ShopDatabase>(tests, "First");
         var own = $"{tests.Fixture.ConnectionString};Database=own";
@@ -127,8 +119,7 @@ public sealed class ClassSchemaTests
     [Fact]
     public async Task With_PerClass_an_existing_server_refuses_the_test_that_would_see_the_data_of_another_class()
     {
-        await using var owner = await TestSystem.CreateAsync(CreateSpec(isMariaDb: false));
-        var spec = new PostgresSpec { ExistingServer = owner.ConnectionString };
+        var spec = new PostgresSpec { ExistingServer = await existing.GetAddressAsync("postgres") };
         await using var tests = await Series.StartAsync(() => new ShopDatabase(spec) { ClassSetUps = ClassSetUpMode.PerClass });
         await new ClassSeries<ShopDatabase>(tests, "First").SetUpAsync(() => tests.Fixture.RunAsync(Seed("tea")));
 

@@ -10,7 +10,8 @@ using StackExchange.Redis;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-public sealed class ExistingServerFaultTests
+[Collection(nameof(ExistingServers))]
+public sealed class ExistingServerFaultTests(ExistingServers existing)
 {
     [Theory]
     [InlineData("postgres")]
@@ -18,12 +19,12 @@ public sealed class ExistingServerFaultTests
     [InlineData("redis")]
     public async Task The_connections_to_an_existing_server_are_disturbed_and_its_reset_is_not(string kit)
     {
-        await using var owner = await TestSystem.CreateAsync(CreateSpec(kit, existingServer: null));
+        var address = await existing.GetAddressAsync(kit);
 
-        await CheckAsync(kit, owner.ConnectionString);
+        await CheckAsync(kit, address);
         if (kit != "redis")
         {
-            await CheckDatabaseOfTestAsync(kit, owner.ConnectionString);
+            await CheckDatabaseOfTestAsync(kit, address);
         }
     }
 
@@ -59,9 +60,9 @@ public sealed class ExistingServerFaultTests
         await Assert.ThrowsAnyAsync<DbException>(() => ConnectAsync(kit, connectionString));
     }
 
-    private static ITopologySpec CreateSpec(string kit, string? existingServer) => kit switch
+    private static ITopologySpec CreateSpec(string kit, string existingServer) => kit switch
     {
-        "postgres" => new PostgresSpec { ExistingServer = existingServer, Superuser = existingServer is null },
+        "postgres" => new PostgresSpec { ExistingServer = existingServer },
         "mariadb" => ShopDatabase.CreateMariaDb() with { ExistingServer = existingServer },
         "redis" => new RedisSpec { ExistingServer = existingServer },
         _ => new RabbitMqSpec { ExistingServer = existingServer },

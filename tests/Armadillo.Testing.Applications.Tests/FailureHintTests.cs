@@ -8,15 +8,16 @@ using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 namespace Armadillo.Testing.Applications.Tests;
 
 /// <summary>Each hint appears alone, and not for a failure that has another cause. A remedy that no other test shows is tried.</summary>
-public sealed class FailureHintTests
+public sealed class FailureHintTests(FailureHintTests.Restricted restricted, FailureHintTests.Prepared prepared)
+    : IClassFixture<FailureHintTests.Restricted>, IClassFixture<FailureHintTests.Prepared>
 {
     private const string Misspelled = "SELECT * FROM ordres";
+    private const string KeyedSeed = "CREATE TABLE IF NOT EXISTS roles (name text PRIMARY KEY); INSERT INTO roles VALUES ('admin')";
 
     [Fact]
     public async Task A_test_that_runs_out_of_connections_passes_with_fewer()
     {
-        var limit = new Dictionary<string, string> { ["max_connections"] = "20" };
-        await using var tests = await StartAsync(new PostgresSpec { Settings = limit, CacheMigrations = false });
+        var tests = restricted.Tests;
 
         AssertHint("run out of connections", await tests.RunFailingAsync(() => OpenAsync(tests.Fixture, disposesEach: false)));
 
@@ -47,7 +48,7 @@ public sealed class FailureHintTests
     public async Task An_error_that_only_the_log_shows_gets_its_advice_behind_status_500()
     {
         const string Create = "CREATE EXTENSION dblink";
-        await using var tests = await StartAsync(new PostgresSpec());
+        var tests = restricted.Tests;
 
         AssertHint("Set Superuser = true", await FailAsync("Expected: OK\nActual: InternalServerError"));
         AssertNoHint(await FailAsync("Expected: 1\nActual: 2"));
@@ -63,8 +64,7 @@ public sealed class FailureHintTests
     [Fact]
     public async Task A_denied_test_learns_the_line_that_gave_its_table_away()
     {
-        var migration = SqlMigration.FromSql($"{Orders};\nALTER TABLE orders OWNER TO postgres");
-        await using var tests = await StartAsync(new PostgresSpec { Migrations = [migration], CacheMigrations = false });
+        var tests = restricted.Tests;
 
         AssertHint("line 2 .*Superuser = true", await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Products)));
         AssertHint("line 2 .*Superuser = true", await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Products)));
@@ -138,18 +138,18 @@ public sealed class FailureHintTests
 
         AssertHint("removed orders.*BaselineApplication", await tests.RunFailingAsync(() => tests.Fixture.RunAsync(Products)));
 
-        await using var cured = await StartWithApplicationAsync(Orders);
+        var cured = prepared.Tests;
         await cured.RunAsync(async () => cured.Fixture.Shared = await cured.Fixture.StartApplicationAsync(Orders));
-        using var other = cured.Fixture.Shared;
+        using var other = cured.Fixture.Shared!;
         await cured.RunAsync(() => cured.Fixture.RunAsync(Products));
+        await other.StopAsync();
     }
 
     [Fact]
     public async Task A_seed_that_fails_on_its_own_rows_passes_when_it_skips_them()
     {
-        const string KeyedSeed = "CREATE TABLE IF NOT EXISTS roles (name text PRIMARY KEY); INSERT INTO roles VALUES ('admin')";
         const string SkippingSeed = $"{KeyedSeed} ON CONFLICT DO NOTHING";
-        await using var tests = await StartWithApplicationAsync(KeyedSeed);
+        var tests = prepared.Tests;
 
         AssertHint("Let the seed skip rows", await tests.RunFailingAsync(() => tests.Fixture.RunApplicationAsync(KeyedSeed)));
         AssertNoHint(await tests.RunFailingAsync(async () =>
@@ -163,7 +163,7 @@ public sealed class FailureHintTests
     [Fact]
     public async Task A_table_that_an_isolated_database_lacks_is_found_in_the_main_one()
     {
-        await using var tests = await StartWithApplicationAsync(Orders);
+        var tests = prepared.Tests;
 
         AssertHint("orders exists in the fixture's own", await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Products)));
         AssertNoHint(await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Misspelled)));
@@ -229,11 +229,25 @@ public sealed class FailureHintTests
 
     private static Task<TestSeries<ShopDatabase>> StartAsync(ITopologySpec spec) => Series.StartAsync(() => new ShopDatabase(spec));
 
-    private static Task<TestSeries<ShopDatabase>> StartWithApplicationAsync(string script) => Series.StartAsync(
-        () => new ShopDatabase(new PostgresSpec()) { BaselineApplication = db => CreateHost(db.ConnectionString, script) });
-
     private static void AssertHint(string pattern, string output) =>
         Assert.Matches(pattern, Assert.Single(output.Split('\n'), line => line.Contains("] hint: ", StringComparison.Ordinal)));
 
     private static void AssertNoHint(string output) => Assert.DoesNotContain("] hint: ", output, StringComparison.Ordinal);
+
+    /// <summary>Has few connections, and a table that the user of the tests cannot read.</summary>
+    public sealed class Restricted : SharedShop
+    {
+        private protected override TestSeries<ShopDatabase> Create() => new(() => new(new PostgresSpec
+        {
+            Settings = new Dictionary<string, string> { ["max_connections"] = "20" },
+            Migrations = [SqlMigration.FromSql($"{Orders};\nALTER TABLE orders OWNER TO postgres")],
+            CacheMigrations = false,
+        }));
+    }
+
+    public sealed class Prepared : SharedShop
+    {
+        private protected override TestSeries<ShopDatabase> Create() => new(
+            () => new(new PostgresSpec()) { BaselineApplication = db => CreateHost(db.ConnectionString, $"{Orders}; {KeyedSeed}") });
+    }
 }

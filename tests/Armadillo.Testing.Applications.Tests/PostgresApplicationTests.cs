@@ -8,17 +8,6 @@ namespace Armadillo.Testing.Applications.Tests;
 public sealed class PostgresApplicationTests
 {
     [Fact]
-    public async Task The_baseline_waits_for_an_application_that_computes_before_it_creates_its_tables()
-    {
-        await using var system = await TestSystem.CreateAsync(new PostgresSpec());
-        using var host = await system.StartApplicationAsync(services => services.AddHostedService(_ => new BusyMigrator(system)));
-
-        await system.ResetAsync();
-
-        Assert.Equal(0L, await RunAsync(system, "SELECT count(*) FROM orders"));
-    }
-
-    [Fact]
     public async Task Excluded_tables_keep_their_rows_with_their_sequences_and_partitions()
     {
         await using var system = await TestSystem.CreateAsync(
@@ -42,10 +31,14 @@ public sealed class PostgresApplicationTests
     }
 
     [Fact]
-    public async Task New_tables_are_emptied_and_kept_on_request_but_a_changed_one_takes_the_slow_path()
+    public async Task New_tables_are_emptied_and_kept_on_request_but_not_what_changes_a_table_of_the_baseline()
     {
         await using var system = await TestSystem.CreateAsync(new PostgresSpec { KeepNewObjects = true }, verifyReset: true);
-        await RunAsync(system, "CREATE TABLE orders (id int); INSERT INTO orders VALUES (7)");
+        await RunAsync(system, """
+            CREATE TABLE orders (id int); INSERT INTO orders VALUES (7);
+            CREATE TABLE sales (id int PRIMARY KEY, total int) PARTITION BY LIST (id);
+            CREATE FUNCTION boom() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'disk full'; END $$
+            """);
         await system.CaptureBaselineAsync();
         var process = system.Topology.Instances[0].ProcessId;
 
@@ -61,23 +54,14 @@ public sealed class PostgresApplicationTests
 
         Assert.NotEqual(process, system.Topology.Instances[0].ProcessId);
         Assert.Equal(false, await RunAsync(system, "SELECT to_regclass('late') IS NOT NULL"));
-    }
 
-    [Fact]
-    public async Task What_a_test_attaches_to_a_table_of_the_baseline_is_not_kept()
-    {
-        await using var system = await TestSystem.CreateAsync(new PostgresSpec { KeepNewObjects = true });
-        await RunAsync(system, """
-            CREATE TABLE orders (id int PRIMARY KEY, total int) PARTITION BY LIST (id);
-            CREATE FUNCTION boom() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'disk full'; END $$
-            """);
-        await system.CaptureBaselineAsync();
+        system.StopVerifying();
         (string Change, string Catalog)[] changes =
         [
-            ("CREATE TRIGGER added BEFORE INSERT ON orders EXECUTE FUNCTION boom()", "pg_trigger WHERE tgname"),
-            ("CREATE RULE added AS ON INSERT TO orders DO INSTEAD NOTHING", "pg_rewrite WHERE rulename"),
-            ("CREATE POLICY added ON orders USING (false)", "pg_policy WHERE polname"),
-            ("CREATE INDEX added ON orders (total)", "pg_class WHERE relname"),
+            ("CREATE TRIGGER added BEFORE INSERT ON sales EXECUTE FUNCTION boom()", "pg_trigger WHERE tgname"),
+            ("CREATE RULE added AS ON INSERT TO sales DO INSTEAD NOTHING", "pg_rewrite WHERE rulename"),
+            ("CREATE POLICY added ON sales USING (false)", "pg_policy WHERE polname"),
+            ("CREATE INDEX added ON sales (total)", "pg_class WHERE relname"),
         ];
         foreach (var (change, catalog) in changes)
         {
@@ -87,7 +71,7 @@ public sealed class PostgresApplicationTests
             Assert.Equal(0L, await RunAsync(system, $"SELECT count(*) FROM {catalog} = 'added'"));
         }
 
-        await RunAsync(system, "CREATE TABLE part PARTITION OF orders FOR VALUES IN (1); CREATE TABLE lines (id int REFERENCES orders)");
+        await RunAsync(system, "CREATE TABLE part PARTITION OF sales FOR VALUES IN (1); CREATE TABLE lines (id int REFERENCES sales)");
         await system.ResetAsync();
 
         Assert.Equal(2L, await RunAsync(system, "SELECT count(*) FROM pg_class WHERE relname IN ('part', 'lines')"));
@@ -169,23 +153,6 @@ public sealed class PostgresApplicationTests
         await connection.OpenAsync();
         await using var command = new NpgsqlCommand(sql, connection);
         return await command.ExecuteScalarAsync();
-    }
-
-    private sealed class BusyMigrator(TestSystem system) : BackgroundService
-    {
-        private readonly string _connectionString = system.ConnectionString;
-
-        protected override Task ExecuteAsync(CancellationToken stoppingToken)
-        {
-            // The input of the test: several quiet periods without any sign on the server.
-            var watch = System.Diagnostics.Stopwatch.StartNew();
-            while (watch.Elapsed < TimeSpan.FromSeconds(1.5))
-            {
-                Thread.SpinWait(1000);
-            }
-
-            return RunAsync(_connectionString, "CREATE TABLE orders (id int)");
-        }
     }
 
     private sealed class SeenEvents(string connectionString)

@@ -33,3 +33,15 @@ internal sealed class RunWarnings : ConcurrentQueue<string>
 {
     public AssemblyRun CreateRun() => new(static _ => { }) { Warn = Enqueue };
 }
+
+/// <summary>One series for all tests of a class.</summary>
+public abstract class SharedShop : IAsyncLifetime
+{
+    internal TestSeries<ShopDatabase> Tests => field ??= Create();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await Tests.DisposeAsync();
+
+    private protected abstract TestSeries<ShopDatabase> Create();
+}

@@ -1,4 +1,4 @@
-using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Hosting;
@@ -8,8 +8,7 @@ using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 namespace Armadillo.Testing.Applications.Tests.Level1;
 
 /// <summary>Work that a static field limits to one run serves all classes that use the field, and nothing else is shared.</summary>
-public sealed class OnceOnlySetUpTests(OnceOnlySetUpTests.SharedSeries shared)
-    : IClassFixture<OnceOnlySetUpTests.SharedSeries>, IAsyncLifetime
+public sealed class OnceOnlySetUpTests(InferringShop shared) : IClassFixture<InferringShop>, IAsyncLifetime
 {
     private static string _addressForInitializer = "";
 
@@ -169,18 +168,19 @@ public sealed class OnceOnlySetUpTests(OnceOnlySetUpTests.SharedSeries shared)
     public async Task With_PerClass_a_flag_shares_nothing_and_the_failures_name_the_declaration()
     {
         var warnings = new RunWarnings();
-        await using var tests = CreateSeries(ClassSetUpMode.PerClass, warnings);
-        var first = new ClassSeries<ShopDatabase>(tests, "First", typeof(Flag<int>));
-        var second = new ClassSeries<ShopDatabase>(tests, "Second", typeof(Flag<int>));
-        var withoutTests = new ClassSeries<ShopDatabase>(tests, "Third", typeof(Flag<int>));
+        await using var tests = Series.AtLevel1(
+            () => new ShopCache { FirstProduct = "tea", ClassSetUps = ClassSetUpMode.PerClass }, warnings);
+        var first = new ClassSeries<ShopCache>(tests, "First", typeof(CacheFlag));
+        var second = new ClassSeries<ShopCache>(tests, "Second", typeof(CacheFlag));
+        var withoutTests = new ClassSeries<ShopCache>(tests, "Third", typeof(CacheFlag));
 
         foreach (var series in new[] { first, second, withoutTests })
         {
-            await series.SetUpAsync(() => Flag<int>.SeedAsync(tests.Fixture.ConnectionString));
+            await series.SetUpAsync(() => CacheFlag.SeedAsync(tests.Fixture.ConnectionString));
         }
 
         await withoutTests.EndAsync();
-        var output = await second.RunFailingAsync(async () => Assert.Equal("milk,tea", await tests.Fixture.RunAsync(Products)));
+        var output = await second.RunFailingAsync(() => tests.Fixture.ExpectAsync("milk,tea"));
 
         Assert.Contains("fixture.OnceAsync(", output, StringComparison.Ordinal);
         Assert.Contains("fixture.OnceAsync(", Assert.Single(warnings), StringComparison.Ordinal);
@@ -214,18 +214,12 @@ public sealed class OnceOnlySetUpTests(OnceOnlySetUpTests.SharedSeries shared)
 
         await Task.WhenAll(Enumerable.Range(1, 3).Select(number => Task.Run(async () =>
         {
-            var series = new ClassSeries<PostgresFixture>(tests, $"Class{number}", typeof(LockedStart));
+            var series = new ClassSeries<RedisFixture>(tests, $"Class{number}", typeof(LockedStart));
             await series.SetUpAsync(LockedStart.InitializeAsync);
-            await series.RunAsync(async () => Assert.Equal("tea", await RunAsync(tests.Fixture.ConnectionString, Products)));
+            await series.RunAsync(async () => Assert.Equal("tea", await ShopCache.ListAsync(tests.Fixture.ConnectionString)));
         })));
 
         Assert.Empty(warnings);
-    }
-
-    private static TestSeries<ShopDatabase> CreateSeries(ClassSetUpMode mode, RunWarnings? warnings = null)
-    {
-        var spec = new PostgresSpec { Migrations = [SqlMigration.FromSql(Seed("tea"))] };
-        return Series.AtLevel1(() => new ShopDatabase(spec) { ClassSetUps = mode }, warnings);
     }
 
     private static Task<string> InsertAsync(string address, string product) =>
@@ -234,15 +228,6 @@ public sealed class OnceOnlySetUpTests(OnceOnlySetUpTests.SharedSeries shared)
     private ClassSeries<ShopDatabase> Create(string name, Type classFixture) => new(_tests, name, classFixture);
 
     private async Task ExpectAsync(string products) => Assert.Equal(products, await _tests.Fixture.RunAsync(Products));
-
-    public sealed class SharedSeries : IAsyncLifetime
-    {
-        internal TestSeries<ShopDatabase> Tests { get; } = CreateSeries(ClassSetUpMode.Automatic);
-
-        public Task InitializeAsync() => Task.CompletedTask;
-
-        public async Task DisposeAsync() => await Tests.DisposeAsync();
-    }
 
     /// <summary>The type argument gives each test its own static field.</summary>
     private static class Flag<T>
@@ -255,6 +240,20 @@ public sealed class OnceOnlySetUpTests(OnceOnlySetUpTests.SharedSeries shared)
             {
                 await InsertAsync(address, "milk");
                 IsDone = true;
+            }
+        }
+    }
+
+    private static class CacheFlag
+    {
+        private static bool _isDone;
+
+        public static async Task SeedAsync(string address)
+        {
+            if (!_isDone)
+            {
+                await ShopCache.AddAsync(address, "milk");
+                _isDone = true;
             }
         }
     }
@@ -366,15 +365,15 @@ public sealed class OnceOnlySetUpTests(OnceOnlySetUpTests.SharedSeries shared)
     {
         private static readonly SemaphoreSlim _gate = new(1);
 
-        static LockedStart() => Database = new PostgresFixture();
+        static LockedStart() => Database = new RedisFixture();
 
-        public static PostgresFixture Database { get; }
+        public static RedisFixture Database { get; }
 
         /// <summary>Between the two locks, the first class has the servers, and the second one would get the lock.</summary>
         public static async Task InitializeAsync()
         {
             await RunLockedAsync(() => Database.StartAsync());
-            await RunLockedAsync(() => RunAsync(Database.ConnectionString, Seed("tea")));
+            await RunLockedAsync(() => ShopCache.SeedAsync(Database.ConnectionString, "tea"));
         }
 
         private static async Task RunLockedAsync(Func<Task> workAsync)

@@ -1,4 +1,3 @@
-using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
@@ -7,18 +6,12 @@ using Microsoft.Extensions.Logging;
 namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 
 /// <summary>A static field shares data only if the work behind it has written. Each set-up can run in only one test.</summary>
-public sealed class GuardedWriteTests : IAsyncLifetime
+public sealed class GuardedWriteTests(InferringShop shared) : IClassFixture<InferringShop>
 {
     private const string Separate = "rice,tea and salt,tea";
     private const string Shared = "milk,rice,tea and milk,salt,tea";
 
-    private static readonly PostgresSpec _spec = new() { Migrations = [SqlMigration.FromSql(ShopDatabase.Seed("tea"))] };
-
-    private readonly TestSeries<ShopDatabase> _tests = Series.AtLevel1(() => new ShopDatabase(_spec));
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync() => _tests.DisposeAsync().AsTask();
+    private readonly TestSeries<ShopDatabase> _tests = shared.Tests;
 
     [Fact]
     public Task A_cache_shares_nothing() => ExpectInTwoClassesAsync(typeof(Caches).GetNestedTypes(), Separate);
@@ -48,10 +41,11 @@ public sealed class GuardedWriteTests : IAsyncLifetime
     [Fact]
     public async Task A_guarded_write_that_leaves_no_trace_in_the_log_is_shared()
     {
-        await _tests.Fixture.RunAsync("ALTER TABLE orders SET UNLOGGED");
-        await RunClassAsync(typeof(UnloggedSeed), "rice");
+        await using var tests = InferringShop.CreateSeries();
+        await tests.Fixture.RunAsync("ALTER TABLE orders SET UNLOGGED");
+        await RunClassAsync(tests, typeof(UnloggedSeed), "rice");
 
-        Assert.Equal("milk,salt,tea", await RunClassAsync(typeof(UnloggedSeed), "salt"));
+        Assert.Equal("milk,salt,tea", await RunClassAsync(tests, typeof(UnloggedSeed), "salt"));
     }
 
     private async Task ExpectInTwoClassesAsync(Type[] setUps, string expected, HttpClient? client = null)
@@ -59,7 +53,8 @@ public sealed class GuardedWriteTests : IAsyncLifetime
         var results = new List<(string SetUp, string Products)>();
         foreach (var setUp in setUps)
         {
-            results.Add((setUp.Name, $"{await RunClassAsync(setUp, "rice", client)} and {await RunClassAsync(setUp, "salt", client)}"));
+            var first = await RunClassAsync(_tests, setUp, "rice", client);
+            results.Add((setUp.Name, $"{first} and {await RunClassAsync(_tests, setUp, "salt", client)}"));
         }
 
         Assert.NotEmpty(results);
@@ -67,11 +62,11 @@ public sealed class GuardedWriteTests : IAsyncLifetime
     }
 
     /// <returns>The products with which its test starts.</returns>
-    private async Task<string> RunClassAsync(Type setUp, string own, HttpClient? client = null)
+    private static async Task<string> RunClassAsync(TestSeries<ShopDatabase> tests, Type setUp, string own, HttpClient? client = null)
     {
-        var shop = _tests.Fixture;
+        var shop = tests.Fixture;
         var runAsync = setUp.GetMethod("RunAsync")!.CreateDelegate<Func<SetUpClients, string, Task>>();
-        var series = new ClassSeries<ShopDatabase>(_tests, own, setUp);
+        var series = new ClassSeries<ShopDatabase>(tests, own, setUp);
         var products = "";
         try
         {

@@ -6,10 +6,8 @@ using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.Applications.Tests.Level1.GuardedWrites;
 
-public sealed class WriteCounterTests
+public sealed class WriteCounterTests(WriteCounterTests.SharedMariaDb mariaDb) : IClassFixture<WriteCounterTests.SharedMariaDb>
 {
-    private static readonly MariaDbSpec _mariaDb = ShopDatabase.CreateMariaDb("CREATE TABLE orders (product varchar(9) PRIMARY KEY)");
-
     [Fact]
     public async Task Redis_tells_a_guarded_seed_from_a_cached_lookup()
     {
@@ -26,7 +24,7 @@ public sealed class WriteCounterTests
     [Fact]
     public async Task MariaDb_tells_a_guarded_seed_from_a_cached_lookup()
     {
-        await using var tests = Series.AtLevel1(() => new ShopDatabase(_mariaDb));
+        var tests = mariaDb.Tests;
         foreach (var own in new[] { "rice", "salt" })
         {
             var series = new ClassSeries<ShopDatabase>(tests, own, typeof(OnMariaDb));
@@ -37,14 +35,20 @@ public sealed class WriteCounterTests
     }
 
     [Fact]
-    public Task PostgreSQL_counts_a_guarded_setting() => ExpectSettingInLaterClassAsync(
-        new PostgresSpec { Superuser = true, Migrations = [SqlMigration.FromSql(ShopDatabase.Orders)] },
-        "ALTER SYSTEM SET work_mem = 777",
-        "SELECT setting FROM pg_file_settings WHERE name = 'work_mem' AND sourcefile LIKE '%auto.conf'");
+    public async Task PostgreSQL_counts_a_guarded_setting()
+    {
+        var spec = new PostgresSpec { Superuser = true, Migrations = [SqlMigration.FromSql(ShopDatabase.Orders)] };
+        await using var tests = Series.AtLevel1(() => new ShopDatabase(spec));
+
+        await ExpectSettingInLaterClassAsync<PostgresSpec>(
+            tests,
+            "ALTER SYSTEM SET work_mem = 777",
+            "SELECT setting FROM pg_file_settings WHERE name = 'work_mem' AND sourcefile LIKE '%auto.conf'");
+    }
 
     [Fact]
-    public Task MariaDb_counts_a_guarded_setting() =>
-        ExpectSettingInLaterClassAsync(_mariaDb, "SET GLOBAL max_connect_errors = 777", "SELECT @@GLOBAL.max_connect_errors");
+    public Task MariaDb_counts_a_guarded_setting() => ExpectSettingInLaterClassAsync<MariaDbSpec>(
+        mariaDb.Tests, "SET GLOBAL max_connect_errors = 777", "SELECT @@GLOBAL.max_connect_errors");
 
     [Fact]
     public async Task A_long_set_up_does_not_ask_the_server_at_each_request_and_its_lookup_still_shares_nothing()
@@ -61,10 +65,8 @@ public sealed class WriteCounterTests
         await second.RunAsync(async () => Assert.Equal($"{LongSetUp.Writes}", await tests.Fixture.Server.ExecuteAsync("GET", "count")));
     }
 
-    private static async Task ExpectSettingInLaterClassAsync<TSpec>(TSpec spec, string change, string query)
-        where TSpec : ITopologySpec
+    private static async Task ExpectSettingInLaterClassAsync<TSpec>(TestSeries<ShopDatabase> tests, string change, string query)
     {
-        await using var tests = Series.AtLevel1(() => new ShopDatabase(spec));
         foreach (var own in new[] { "rice", "salt" })
         {
             var series = new ClassSeries<ShopDatabase>(tests, own, typeof(Setting<TSpec>));
@@ -72,6 +74,12 @@ public sealed class WriteCounterTests
 
             await series.RunAsync(async () => Assert.Equal("777", await tests.Fixture.RunAsync(query)));
         }
+    }
+
+    public sealed class SharedMariaDb : SharedShop
+    {
+        private protected override TestSeries<ShopDatabase> Create() =>
+            Series.AtLevel1(() => new ShopDatabase(ShopDatabase.CreateMariaDb("CREATE TABLE orders (product varchar(9) PRIMARY KEY)")));
     }
 
     /// <summary>The type argument gives each test its own static field.</summary>

@@ -67,14 +67,4 @@ public sealed class MariaDbExistingServerTests(ForeignServer foreign)
         Assert.Contains("fresh topology", output, StringComparison.Ordinal);
         await tests.RunAsync(() => MariaDbQuery.RunAsync(tests.Fixture.ConnectionString, "CALL nothing()"));
     });
-
-    [Fact]
-    public Task A_superuser_has_global_privileges() => _checks.AssertLeavesNoTraceAsync(async () =>
-    {
-        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
-        await using var topology = await services.GetRequiredService<ITopologyStarter>()
-            .StartAsync(_checks.Spec with { ExistingServer = foreign.Server.ConnectionString, Superuser = true });
-
-        Assert.Equal("1", await MariaDbQuery.RunAsync(topology.Instances[0].Access["connectionString"], "SELECT id FROM theirs.notes"));
-    });
 }

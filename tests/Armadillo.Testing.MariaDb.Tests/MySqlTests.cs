@@ -104,11 +104,7 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         {
             Changes =
             [
-                Check(AssertThatATestDatabaseIsACopyForBothDriversAsync),
-                Check(AssertThatAPointHitsBothDriversAsTextAndPreparedAsync),
-                Check(AssertThatTheClientProgramsOfMariaDbAreRefusedAsync),
-                Check(AssertThatClientsWithTlsAreReadAsync),
-                Check(AssertThatAWaitForAnIdleSystemSeesEachWriteToARowAsync),
+                new("use the server", static (server, _, _) => UseAsync(server)),
                 Change("insert", "INSERT INTO customers (name) VALUES (uuid()); INSERT INTO unused VALUES ()") with { IsFast = true },
                 Change("delete", "DELETE FROM customers; DELETE FROM types; DELETE FROM in_memory") with { IsFast = true },
                 Change("truncate", "TRUNCATE orders") with { IsFast = true },
@@ -158,8 +154,14 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
     private static StateChange<MariaDbServer> Change(string name, string sql) =>
         new(name, (server, _, _) => MariaDbQuery.RunAsync(server.ConnectionString, sql));
 
-    private static StateChange<MariaDbServer> Check(Func<MariaDbServer, Task> assertAsync) =>
-        new(assertAsync.Method.Name, (server, _, _) => assertAsync(server)) { MayLeaveNoTrace = true };
+    private static async Task UseAsync(MariaDbServer server)
+    {
+        await AssertThatATestDatabaseIsACopyForBothDriversAsync(server);
+        await AssertThatAPointHitsBothDriversAsync(server, server.ConnectionString);
+        await AssertThatTheClientProgramsOfMariaDbAreRefusedAsync(server);
+        await AssertThatAWaitForAnIdleSystemSeesEachWriteToARowAsync(server);
+        await AssertThatClientsWithTlsAreReadAsync(server);
+    }
 
     private static async Task AssertThatATestDatabaseIsACopyForBothDriversAsync(MariaDbServer server)
     {
@@ -173,9 +175,6 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         Assert.Equal("022", await MariaDbQuery.RunWithBothDriversAsync(copy.ConnectionString, Orders));
         Assert.Equal(await MariaDbQuery.RunAsync(server.ConnectionString, Row), await MariaDbQuery.RunAsync(copy.ConnectionString, Row));
     }
-
-    private static Task AssertThatAPointHitsBothDriversAsTextAndPreparedAsync(MariaDbServer server) =>
-        AssertThatAPointHitsBothDriversAsync(server, server.ConnectionString);
 
     private static async Task AssertThatAPointHitsBothDriversAsync(MariaDbServer server, string address)
     {

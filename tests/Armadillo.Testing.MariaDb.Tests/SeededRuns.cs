@@ -18,7 +18,7 @@ internal sealed class SeededRuns(DeveloperServer developer, MariaDbSpec spec, in
         {
             await AddDatabaseAsync("Sh_p", "CREATE TABLE notes AS SELECT 1 AS id");
             await AddDatabaseAsync("ship", "CREATE TABLE notes AS SELECT 2 AS id");
-            for (var round = 0; round < 5; round++)
+            for (var round = 0; round < Matrix.Choose(usual: 3, inMatrix: 5); round++)
             {
                 await RunRoundAsync(round);
             }

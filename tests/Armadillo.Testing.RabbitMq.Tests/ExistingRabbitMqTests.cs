@@ -131,6 +131,7 @@ public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignS
                 Password = " top#secret: '€' ",
                 VirtualHost = ForeignHost,
                 Settings = ["consumer_timeout = 1"],
+                Plugins = ["rabbitmq_web_mqtt", "rabbitmq_web_stomp", "rabbitmq_stream", "rabbitmq_prometheus"],
                 Adjust = topology => topology with { Instances = [.. topology.Instances.Select(CheckOften)] },
             });
             _connection = await Server.ConnectAsync();

@@ -7,15 +7,21 @@ namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>What clients notice of a reset. The test is a series on one server, because a start takes seconds.</summary>
 [Slow]
-public sealed class RabbitMqResetTests
+public sealed class RabbitMqResetTests : IDisposable
 {
     private static readonly byte[] _large = [.. Enumerable.Range(0, 300_000).Select(number => (byte)number)];
 
+    private readonly string _file = Path.Combine(AppContext.BaseDirectory, $"definitions-{Guid.NewGuid():N}.json");
+
+    public RabbitMqResetTests() => File.WriteAllText(_file, RabbitMqSpecTests.Definitions.ReplaceLineEndings("\r\n"), Encoding.Unicode);
+
+    public void Dispose() => File.Delete(_file);
+
     [Fact]
-    public async Task Each_test_finds_the_messages_of_the_fixture()
+    public async Task Each_test_finds_the_plugin_the_definitions_and_the_messages_of_the_fixture()
     {
-        await using var tests = await Series.StartAsync(() => new Seeded());
-        var server = tests.Fixture.GetServer<RabbitMqServer>();
+        await using var tests = await Series.StartAsync(() => new Seeded(Path.GetFileName(_file)));
+        var server = tests.Fixture.Server;
 
         for (var test = 0; test < 2; test++)
         {
@@ -28,6 +34,8 @@ public sealed class RabbitMqResetTests
                 await channel.SendAsync("orders", "of the test");
                 await channel.SendAsync("payments");
                 Assert.Equal(1, (await server.GetQueueLengthsAsync())["payments"]);
+                await PublishAsTheUserOfTheDefinitionsAsync(server);
+                await channel.QueueDeleteAsync("shards");
             })));
         }
 
@@ -49,6 +57,25 @@ public sealed class RabbitMqResetTests
             await channel.SendAsync("payments");
             Assert.Equal((1u, 1u), (await channel.MessageCountAsync("orders"), await channel.MessageCountAsync("payments")));
         });
+
+        output = await tests.RunAsync(async () =>
+        {
+            await PublishAsTheUserOfTheDefinitionsAsync(server);
+            await server.RequestAsync("DELETE users/armadillo");
+        });
+
+        Assert.Contains("slow reset of rabbitmq", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("fresh topology", output, StringComparison.Ordinal);
+        await PublishAsTheUserOfTheDefinitionsAsync(server);
+    }
+
+    private static async Task PublishAsTheUserOfTheDefinitionsAsync(RabbitMqServer server)
+    {
+        var factory = new ConnectionFactory { Uri = new Uri(server.ConnectionString), UserName = "guest", Password = "test12" };
+        await using var connection = await factory.CreateConnectionAsync();
+        await using var channel = await connection.OpenChannelAsync();
+        await channel.BasicPublishAsync("spread", "any", new byte[1]);
+        Assert.Equal(1, (await server.GetQueueLengthsAsync())["shards"]);
     }
 
     private static async Task<string> ReadFirstAsync(IChannel channel, string stream)
@@ -62,9 +89,12 @@ public sealed class RabbitMqResetTests
         return await first.Task.WaitAsync(TimeSpan.FromMinutes(1));
     }
 
-    private sealed class Seeded() : SystemFixture(new RabbitMqSpec())
+    private sealed class Seeded(string definitions) : RabbitMqFixture
     {
-        protected override Task OnStartedAsync(CancellationToken cancellationToken) => GetServer<RabbitMqServer>().UseAsync(async channel =>
+        protected override RabbitMqSpec Configure(RabbitMqSpec spec) =>
+            spec with { Settings = [$"load_definitions = {definitions}"], Plugins = ["rabbitmq_consistent_hash_exchange"] };
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Server.UseAsync(async channel =>
         {
             await channel.DeclareAsync("orders");
             await channel.DeclareAsync("payments", "quorum");

@@ -1,25 +1,21 @@
-using System.Net;
-using System.Net.NetworkInformation;
 using System.Text;
-using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using RabbitMQ.Client;
 
 namespace Armadillo.Testing.RabbitMq.Tests;
 
 public sealed class RabbitMqSpecTests : IDisposable
 {
     /// <summary>The hash is the example of RabbitMQ's documentation, for the password <c>test12</c>.</summary>
-    private const string Definitions = """
+    internal const string Definitions = """
         {
           // An exchange of a plugin.
           "users": [{ "name": "guest", "password_hash": "kI3GCqW5JLMJa4iX1lo7X4D6XbYqlLgxIs30+P6tENUV2POR", "tags": [] }],
           "vhosts": [{ "name": "läden" }],
           "permissions": [{ "user": "guest", "vhost": "läden", "configure": ".*", "write": ".*", "read": ".*" }],
           "exchanges": [{ "name": "spread", "vhost": "läden", "type": "x-consistent-hash", "durable": true, "auto_delete": false }],
-          "queues": [{ "name": "orders", "vhost": "läden", "durable": true, "auto_delete": false, "arguments": {} }],
-          "bindings": [{ "source": "spread", "vhost": "läden", "destination": "orders", "destination_type": "queue", "routing_key": "1" }],
+          "queues": [{ "name": "shards", "vhost": "läden", "durable": true, "auto_delete": false, "arguments": {} }],
+          "bindings": [{ "source": "spread", "vhost": "läden", "destination": "shards", "destination_type": "queue", "routing_key": "1" }],
         }
         """;
 
@@ -28,48 +24,6 @@ public sealed class RabbitMqSpecTests : IDisposable
     public RabbitMqSpecTests() => File.WriteAllText(_file, Definitions.ReplaceLineEndings("\r\n"), Encoding.Unicode);
 
     public void Dispose() => File.Delete(_file);
-
-    [Fact]
-    [Slow]
-    public async Task Plugins_and_definitions_are_there_from_the_start_and_after_each_reset()
-    {
-        await using var tests = await Series.StartAsync<RabbitMqFixture>(() => new Configured(new RabbitMqSpec
-        {
-            Settings = [$"load_definitions = {Path.GetFileName(_file)}"],
-            Plugins =
-                ["rabbitmq_consistent_hash_exchange", "rabbitmq_web_mqtt", "rabbitmq_web_stomp", "rabbitmq_stream", "rabbitmq_prometheus"],
-        }));
-        var server = tests.Fixture.Server;
-        var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
-        foreach (var name in new[] { "mqtt", "web-mqtt", "stomp", "web-stomp", "stream", "prometheus" })
-        {
-            Assert.Contains(new IPEndPoint(IPAddress.Loopback, server.Instance.Plan.Allocation.GetPort(name)), listeners);
-        }
-
-        Assert.Equal("", await tests.RunAsync(async () =>
-        {
-            await PublishAsTheUserOfTheDefinitionsAsync();
-            await server.UseAsync(channel => channel.QueueDeleteAsync("orders"));
-        }));
-        var output = await tests.RunAsync(async () =>
-        {
-            await PublishAsTheUserOfTheDefinitionsAsync();
-            await server.RequestAsync("DELETE users/armadillo");
-        });
-
-        Assert.Contains("slow reset of rabbitmq", output, StringComparison.Ordinal);
-        Assert.DoesNotContain("fresh topology", output, StringComparison.Ordinal);
-        await PublishAsTheUserOfTheDefinitionsAsync();
-
-        async Task PublishAsTheUserOfTheDefinitionsAsync()
-        {
-            var factory = new ConnectionFactory { Uri = new Uri(tests.Fixture.ConnectionString), UserName = "guest", Password = "test12" };
-            await using var connection = await factory.CreateConnectionAsync();
-            await using var channel = await connection.OpenChannelAsync();
-            await channel.BasicPublishAsync("spread", "any", new byte[1]);
-            Assert.Equal([new("orders", 1)], await server.GetQueueLengthsAsync());
-        }
-    }
 
     [Fact]
     [Slow]
@@ -145,10 +99,5 @@ public sealed class RabbitMqSpecTests : IDisposable
         var failure = Assert.Throws<SpecException>(spec.ToTopologySpec);
         Assert.Contains(cause, failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", failure.Message, StringComparison.Ordinal);
-    }
-
-    private sealed class Configured(RabbitMqSpec wanted) : RabbitMqFixture
-    {
-        protected override RabbitMqSpec Configure(RabbitMqSpec spec) => wanted;
     }
 }

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.NetworkInformation;
 using System.Text;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
@@ -65,5 +67,18 @@ public sealed class RabbitMqUserTests(RabbitMqServer server)
         var refusal = await Assert.ThrowsAsync<BrokerUnreachableException>(() => factory.CreateConnectionAsync());
 
         Assert.IsType<AuthenticationFailureException>(refusal.InnerException);
+    }
+}
+
+[Collection(nameof(Queues))]
+public sealed class RabbitMqPluginTests(ExistingRabbitMqTests.ForeignServer withPlugins)
+{
+    [Fact]
+    public void Each_plugin_listens_on_a_port_of_its_own()
+    {
+        var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+
+        Assert.All(["mqtt", "web-mqtt", "stomp", "web-stomp", "stream", "prometheus"], name =>
+            Assert.Contains(new IPEndPoint(IPAddress.Loopback, withPlugins.Server.Instance.Plan.Allocation.GetPort(name)), listeners));
     }
 }

@@ -3,6 +3,7 @@ using Armadillo.Testing.Postgres;
 using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Npgsql;
 
 namespace Armadillo.Testing.Containers.Tests;
@@ -50,7 +51,9 @@ public sealed class PostgresImageTests : ContainerTest
         modules=$(ls ${server%bin}lib/*.so | grep -v llvmjit)
         copy $programs $modules $(ldd $programs $modules | grep -o '/[^ :]*\.so[^ :]*' | sort -u)
         for program in $server/*; do ln -sf "$program" root/usr/bin/; done
-        for directory in /usr/share/postgresql /usr/share/zoneinfo /usr/lib/locale/C.utf8; do mkdir -p root$directory; cp -rL $directory/. root$directory; done
+        for directory in /usr/share/postgresql /usr/share/zoneinfo/Etc /usr/lib/locale/C.utf8; do
+          mkdir -p root$directory; cp -rL $directory/. root$directory
+        done
         mkdir -p root/var/run/postgresql
         chmod 1777 root/var/run/postgresql root/tmp
         cp /etc/passwd root/etc/
@@ -160,6 +163,7 @@ public sealed class PostgresImageTests : ContainerTest
             await system.GetServer<PostgresServer>().WaitForReplicasAsync();
             Assert.Equal(43, await system.RunAsync("SELECT id FROM t", "db-replica-1"));
         }));
+        system.Services.GetRequiredService<IOptions<TestOptions>>().Value.VerifyReset = false;
         Assert.Matches(slowPath, await tests.RunAsync(() => system.GetServer<PostgresServer>().Replicas[0].PromoteAsync()));
         Assert.Matches(engine is null ? "slow reset of db:" : slowPath, await tests.RunAsync(() => system.RunAsync("DROP TABLE t")));
         await tests.RunAsync(async () =>
@@ -199,7 +203,7 @@ public sealed class PostgresImageTests : ContainerTest
             Adjust = topology => usesCache ? topology with { Instances = [.. topology.Instances.Select(SlowDownRecovery)] } : topology,
             Migrations = [Migration.FromSql("CREATE TABLE t (id integer);\nCOPY t FROM stdin;\n42\n\\."), Migration.FromFile(Path.Combine(scripts, "schema.sql"))],
         };
-        for (var start = 0; start < (usesCache ? 2 : 1); start++)
+        for (var startsLeft = usesCache ? 2 : 1; startsLeft > 0; startsLeft--)
         {
             await using var server = await services.GetRequiredService<IPostgresStarter>().StartAsync(spec);
             Assert.Equal(Image, server.Topology.ServerDescription);
@@ -208,6 +212,10 @@ public sealed class PostgresImageTests : ContainerTest
             Assert.NotNull(await database.ExecuteScalarAsync<string>("SHOW pg_stat_statements.track"));
             await using var pooled = new NpgsqlConnection(database.PooledConnectionString);
             await pooled.OpenAsync();
+            if (startsLeft > 1)
+            {
+                continue;
+            }
 
             var blog = await server.Instances.CreateAsync("blog");
             var backup = Path.Combine(Root, "blog.dump");

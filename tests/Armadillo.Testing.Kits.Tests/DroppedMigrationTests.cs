@@ -44,8 +44,10 @@ public sealed class DroppedMigrationTests
     {
         await using var series = new TestSeries<ITopologyFixture>(create, new AssemblyRun(static _ => { }) { Warn = _warnings.Add });
 
-        await series.RunAsync(() => Assert.Equal(order, string.Join(' ', _ran)));
+        using var entered = series.Run.Enter();
+        await series.Fixture.StartAsync();
 
+        Assert.Equal(order, string.Join(' ', _ran));
         Assert.All(["constructor", "spec", "configure"], name =>
             Assert.Equal(_ran.Contains(name) ? 0 : 1, _warnings.Count(warning => warning.Contains($"'{name}'", StringComparison.Ordinal))));
     }

@@ -4,14 +4,15 @@ using MongoDB.Driver;
 
 namespace Armadillo.Testing.MongoDb.Tests;
 
-public sealed class ClassSetUpTests
+public sealed class ClassSetUpTests(SharedSeries<ClassSetUpTests.WithBeats> series) : IClassFixture<SharedSeries<ClassSetUpTests.WithBeats>>
 {
     [Fact]
     [Needs("mongod")]
     public async Task The_slow_path_restores_a_baseline_that_was_captured_between_writes()
     {
-        await using var tests = await Series.StartAsync(() => new MongoDbFixture { InitialSpec = new() { ExcludeFromReset = ["beats"] } });
-        var first = new ClassSeries<MongoDbFixture>(tests, "First");
+        var tests = series.Tests;
+        await tests.RunAsync(static () => { });
+        var first = new ClassSeries<WithBeats>(tests, "First");
         using var isCaptured = new CancellationTokenSource();
         IMongoDatabase database = null!;
         var writing = Task.CompletedTask;
@@ -32,6 +33,7 @@ public sealed class ClassSetUpTests
         await writing;
 
         var output = await first.RunAsync(() => database.DropCollectionAsync("customers"));
+        await first.EndAsync();
 
         Assert.Contains("slow reset", output, StringComparison.Ordinal);
         Assert.DoesNotContain("fresh topology", output, StringComparison.Ordinal);
@@ -45,9 +47,10 @@ public sealed class ClassSetUpTests
     [Needs("mongod")]
     public async Task The_documents_of_a_set_up_are_only_for_its_class()
     {
-        await using var tests = await Series.StartAsync<MongoDbFixture>(() => new());
-        var first = new ClassSeries<MongoDbFixture>(tests, "First");
-        var second = new ClassSeries<MongoDbFixture>(tests, "Second");
+        var tests = series.Tests;
+        await tests.RunAsync(static () => { });
+        var first = new ClassSeries<WithBeats>(tests, "First");
+        var second = new ClassSeries<WithBeats>(tests, "Second");
         await first.SetUpAsync(() => AddAsync("Ada"));
         await second.SetUpAsync(() => AddAsync("Bob"));
 
@@ -58,11 +61,19 @@ public sealed class ClassSetUpTests
             await tests.RunAsync(async () => Assert.Equal(["Eve"], await AddAsync("Eve")));
         }
 
+        await first.EndAsync();
+        await second.EndAsync();
+
         async Task<List<string>> AddAsync(string name)
         {
             var customers = new MongoClient(tests.Fixture.ConnectionString).GetDatabase("test").GetCollection<BsonDocument>("customers");
             await customers.InsertOneAsync(new BsonDocument("name", name));
             return [.. (await customers.Find("{}").ToListAsync()).Select(customer => customer["name"].AsString).Order()];
         }
+    }
+
+    public sealed class WithBeats : MongoDbFixture
+    {
+        protected override MongoDbSpec Configure(MongoDbSpec spec) => spec with { ExcludeFromReset = ["beats"] };
     }
 }

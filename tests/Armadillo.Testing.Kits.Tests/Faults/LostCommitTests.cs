@@ -9,12 +9,13 @@ namespace Armadillo.Testing.Kits.Tests.Faults;
 /// <summary>What reaches the data of a server during a fault, and that nothing of it reaches the next test.</summary>
 [Needs("postgres", "redis-server")]
 [Slow]
-public sealed class LostCommitTests
+public sealed class LostCommitTests(SharedSeries<LostCommitTests.Till> shared) : IClassFixture<SharedSeries<LostCommitTests.Till>>
 {
     [Fact]
     public async Task A_commit_succeeds_although_its_client_never_hears_of_it()
     {
-        await using var series = await Series.StartAsync(static () => new Till());
+        var series = shared.Tests;
+        await series.RunAsync(static () => { });
         var till = series.Fixture;
         await using var source = NpgsqlDataSource.Create($"{till["db"].Access["connectionString"]};Command Timeout=2");
 
@@ -63,7 +64,8 @@ public sealed class LostCommitTests
     [Fact]
     public async Task The_next_test_finds_no_broken_connection_in_a_pool()
     {
-        await using var series = await Series.StartAsync(static () => new Till());
+        var series = shared.Tests;
+        await series.RunAsync(static () => { });
         var db = series.Fixture["db"];
 
         // Before the connection returns to its pool, which the cleanup of a parallel test may empty.
@@ -108,7 +110,7 @@ public sealed class LostCommitTests
     }
 
     [AllowLinkFaults]
-    private sealed class Till() : SystemFixture(
+    public sealed class Till() : SystemFixture(
         new PostgresSpec { Name = "db", Migrations = [Postgres.Migration.FromSql("CREATE TABLE sales (id integer)")] });
 
     [AllowLinkFaults]

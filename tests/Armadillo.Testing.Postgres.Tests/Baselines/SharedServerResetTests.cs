@@ -1,19 +1,20 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>Equal fixtures share a server, and code that has no turn on it creates databases there.</summary>
-public sealed class SharedServerResetTests : IClassFixture<SharedSeries<NoteServer>>
+public sealed class SharedServerResetTests : IClassFixture<SharedSeries<SharedServerResetTests.SharedNotes>>
 {
     private const string Count = "SELECT count(*) FROM notes";
     private const string Insert = "INSERT INTO notes VALUES ('text')";
 
-    private readonly SharedSeries<NoteServer> _series;
+    private readonly SharedSeries<SharedNotes> _series;
 
     /// <summary>Each test here stands for the code between the tests of its series.</summary>
-    public SharedServerResetTests(SharedSeries<NoteServer> series)
+    public SharedServerResetTests(SharedSeries<SharedNotes> series)
     {
         ResourceOwner.ForSetUp().Enter();
         _series = series;
@@ -23,7 +24,7 @@ public sealed class SharedServerResetTests : IClassFixture<SharedSeries<NoteServ
     public async Task The_database_of_a_class_joins_the_baseline_with_its_own_first_test_and_not_with_that_of_another_class()
     {
         var tests = _series.Tests;
-        await using var second = tests.Create(() => new NoteServer());
+        await using var second = tests.Create(() => new SharedNotes());
         var (hasBegun, mayEnd) = (new TaskCompletionSource(), new TaskCompletionSource());
         await tests.RunAsync(() => Task.CompletedTask, [second]);
 
@@ -36,6 +37,7 @@ public sealed class SharedServerResetTests : IClassFixture<SharedSeries<NoteServ
         await using var database = await second.CreateDatabaseAsync();
         mayEnd.SetResult();
         await running;
+        Assert.Same(tests.Fixture.Topology, second.Topology);
         await tests.RunAsync(() => database.ExecuteAsync(Insert));
 
         Assert.Equal(1, await database.ExecuteScalarAsync<long>(Count));
@@ -78,5 +80,11 @@ public sealed class SharedServerResetTests : IClassFixture<SharedSeries<NoteServ
                 Assert.Equal(2L, await command.ExecuteScalarAsync());
             });
         }
+    }
+
+    public sealed class SharedNotes() : PostgresFixture(Migration.FromSql("CREATE TABLE notes (text text)"))
+    {
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => (options.Sharing, options.PoolSize) = (TopologySharing.EqualSpecs, 1));
     }
 }

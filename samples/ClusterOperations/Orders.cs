@@ -67,7 +67,7 @@ public sealed class Orders : IAsyncDisposable
                 // The coordinator has just stopped; the order is sent again.
             }
 
-            await Task.Delay(20);
+            await Task.Delay(5);
         }
 
         return taken;

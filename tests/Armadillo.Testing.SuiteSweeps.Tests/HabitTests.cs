@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.SuiteSweeps.Tests;
 
-public class HabitRun() : ProgramRun("lost-responses", "--filter-method", "*.Habits.Sends")
+public class HabitRun() : ProgramRun("lost-responses", "*.Habits.Sends")
 {
     /// <summary>An entry as earlier releases have written it.</summary>
     protected override string Accepted => """

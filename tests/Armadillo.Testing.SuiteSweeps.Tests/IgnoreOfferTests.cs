@@ -15,7 +15,7 @@ public sealed class IgnoreOfferTests(IgnoreOfferTests.ConfiguredRun run) : IClas
         "\"SweepIgnore\": [\"people.seen\", \"people.stamp\"]",
         run.Output.Split('\n', StringSplitOptions.TrimEntries).First(text => text.StartsWith("\"SweepIgnore", StringComparison.Ordinal)));
 
-    public sealed class ConfiguredRun() : ProgramRun("races,lost-responses", "--filter-method", "*.Habits.Only_visits_or_stamps")
+    public sealed class ConfiguredRun() : ProgramRun("races,lost-responses", "*.Habits.Only_visits_or_stamps")
     {
         protected override string Routes => "GET *;POST /mapped/export;POST /stamped";
 

@@ -43,8 +43,7 @@ public sealed class ReviewTests : IDisposable
         }
     }
 
-    private sealed class WritingRun(string path)
-        : ProgramRun("races,lost-responses", "--filter-method", "*.Has_one_bug_behind_another")
+    private sealed class WritingRun(string path) : ProgramRun("races,lost-responses", "*.Has_one_bug_behind_another")
     {
         protected override string Routes => "POST /gap/either";
 

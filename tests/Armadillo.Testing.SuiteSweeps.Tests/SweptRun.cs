@@ -51,8 +51,8 @@ public abstract partial class SweptRun(string project, string sweep, params IRea
     private static partial Regex Columns();
 }
 
-/// <summary>Runs a part of the xUnit v3 suite as a program, which starts four processes fewer than <c>dotnet test</c>.</summary>
-public abstract class ProgramRun(string sweep, params string[] filter) : SweptRun(XunitV3, sweep, filter)
+/// <summary>Runs some methods of the xUnit v3 suite as a program, which starts four processes fewer than <c>dotnet test</c>.</summary>
+public abstract class ProgramRun(string sweep, string methods) : SweptRun(XunitV3, sweep, "--filter-method", methods)
 {
     public override TestPlatform Platform =>
         TestPlatform.Program with { Report = ["--no-ansi", "--report-xunit-trx", "--report-xunit-trx-filename", "run.trx"] };

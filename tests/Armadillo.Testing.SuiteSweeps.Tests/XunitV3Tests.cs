@@ -1,6 +1,9 @@
 namespace Armadillo.Testing.SuiteSweeps.Tests;
 
-public sealed class XunitV3Run() : ProgramRun("races", "--filter-not-method", "*.Habits.*", "*.Has_one_bug_behind_another");
+public sealed class XunitV3Run() : SweptRun(XunitV3, "races")
+{
+    protected override string Filter => "FullyQualifiedName!~Scenarios.Habits&FullyQualifiedName!~Has_one_bug_behind_another";
+}
 
 /// <summary>Sweeps an xUnit v3 suite with parallel classes on three kinds of server.</summary>
 public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
@@ -74,7 +77,7 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
     [Fact]
     public void The_findings_fail_the_run_and_the_failure_of_a_test_does_not_count()
     {
-        Assert.Equal(2, run.ExitCode);
+        Assert.Equal(1, run.ExitCode);
         Assert.Equal("NotExecuted", run["OnPostgres.Fails_by_itself"].Outcome);
     }
 

@@ -30,7 +30,11 @@ public sealed class ArmadilloTestsAttribute() : ClassConstructorAttribute(typeof
     public Type? Services { get; set; }
 
     /// <summary>The runs of all test assemblies.</summary>
-    internal static AssemblyRuns Runs { get; } = new(Console.WriteLine, static assembly => assembly.GetCustomAttribute<ArmadilloTestsAttribute>()?.Services);
+    internal static AssemblyRuns Runs { get; } =
+        new(Console.WriteLine, static assembly => assembly.GetCustomAttribute<ArmadilloTestsAttribute>()?.Services)
+        {
+            RunsForEachClass = ScopedClassConstructor.IsClassSetUp,
+        };
 
     /// <summary>After the executors of the user.</summary>
     int IEventReceiver.Order => int.MaxValue;

@@ -16,8 +16,8 @@ internal sealed class ScopedClassConstructor
         ILastTestInClassEventReceiver, ILastTestInAssemblyEventReceiver
 {
     /// <summary>Runs when TUnit registers the tests, and so before any hook of a class.</summary>
-    static ScopedClassConstructor() => SetUpScope.DefaultFinder = static () => ClassSetUpMethods.FindScope(
-        ArmadilloTestsAttribute.Runs, static method => method.GetCustomAttributesData().Any(IsBeforeClass));
+    static ScopedClassConstructor() => SetUpScope.DefaultFinder = static () =>
+        ClassSetUpMethods.FindScope(ArmadilloTestsAttribute.Runs, IsClassSetUp);
 
     /// <summary>After all attributes and hooks of the user.</summary>
     public int Order => int.MaxValue;
@@ -59,8 +59,6 @@ internal sealed class ScopedClassConstructor
     {
         if (TUnitRun.Find(context) is { Scope: { } scope })
         {
-            // TUnit runs the hooks of the class between the constructor and this event.
-            Task.Run(scope.EndClassSetUpAsync).GetAwaiter().GetResult();
             using var entered = ArmadilloTestsAttribute.Runs.Get(context.Metadata.TestDetails.ClassType.Assembly).Enter();
             scope.Enter();
             context.AddAsyncLocalValues();
@@ -95,8 +93,8 @@ internal sealed class ScopedClassConstructor
 
     public ValueTask OnLastTestInAssembly(AssemblyHookContext context, TestContext testContext) => ArmadilloTestsAttribute.Runs.StopAsync(context.Assembly);
 
-    private static bool IsBeforeClass(CustomAttributeData attribute) =>
-        attribute.AttributeType == typeof(BeforeAttribute) && attribute.ConstructorArguments[0].Value is (int)HookType.Class;
+    internal static bool IsClassSetUp(MethodInfo method) => method.GetCustomAttributesData().Any(attribute =>
+        attribute.AttributeType == typeof(BeforeAttribute) && attribute.ConstructorArguments[0].Value is (int)HookType.Class);
 
     private static async Task<object> CreateInScopeAsync(AssemblyRun assemblyRun, TUnitRun run, Type type, TestDetails details)
     {

@@ -19,5 +19,7 @@ public sealed class ArmadilloTestsAttribute : Attribute
         {
             IsSequential = static type =>
                 !type.Assembly.IsDefined(typeof(ParallelizeAttribute)) || type.IsDefined(typeof(DoNotParallelizeAttribute)),
+            RunsForEachClass = static method =>
+                method.GetCustomAttribute<ClassInitializeAttribute>()?.InheritanceBehavior == InheritanceBehavior.BeforeEachDerivedClass,
         };
 }

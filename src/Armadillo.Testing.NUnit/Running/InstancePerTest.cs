@@ -5,8 +5,8 @@ using NUnit.Framework.Internal;
 namespace Armadillo.Testing.NUnit.Running;
 
 /// <summary>
-/// Implements <see cref="TestOptions.InstancePerTest"/>. A single instance could get no isolated resource, and would keep the servers and
-/// services of a topology that has been replaced after a crash.
+/// Lets NUnit create a class for each test if it asks for more than fixtures. A single instance could get no isolated resource, and would
+/// keep the servers and services of a topology that has been replaced after a crash.
 /// </summary>
 internal static class InstancePerTest
 {

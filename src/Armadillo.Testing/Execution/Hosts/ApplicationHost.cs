@@ -30,12 +30,16 @@ internal sealed partial class ApplicationHost
         _topologies = topologies;
         _started = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted;
         _stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        ContainerId = host.Services.GetHashCode();
         Name = host.Services.GetRequiredService<IHostEnvironment>().ApplicationName;
         IsUnderTestServer = host.Services.GetService<IHostLifetime>()?.GetType().Namespace == "Microsoft.AspNetCore.TestHost";
         HookBoundary.Run("find the addresses in the configuration of an application", () => AddConfiguredPorts(host));
     }
 
     public string Name { get; }
+
+    /// <summary>The number by which the events of its service container name that container.</summary>
+    public int ContainerId { get; }
 
     public long BuildTimestamp { get; } = Stopwatch.GetTimestamp();
 
@@ -94,28 +98,12 @@ internal sealed partial class ApplicationHost
         }
     }
 
-    /// <summary>Returns whether these are its services, or a scope of them.</summary>
-    public bool Owns(IServiceProvider services)
-    {
-        try
-        {
-            return services.GetService(typeof(IHostApplicationLifetime)) is IHostApplicationLifetime lifetime
-                && lifetime.ApplicationStopping == _stopping;
-        }
-        catch (ObjectDisposedException)
-        {
-            return false;
-        }
-    }
-
     public void AddTopology(object topology) => ImmutableInterlocked.Update(ref _topologies, all => all.Add(topology));
 
     /// <summary>Returns whether it has got an address of a topology.</summary>
     /// <param name="topology">Identifies the topology.</param>
     /// <param name="ports">The ports at which clients reach its servers.</param>
-    public bool Uses(object topology, IEnumerable<int> ports) => _topologies.Contains(topology) || HasConfigured(ports);
-
-    public bool HasConfigured(IEnumerable<int> ports) => _configuredPorts.Overlaps(ports);
+    public bool Uses(object topology, IEnumerable<int> ports) => _topologies.Contains(topology) || _configuredPorts.Overlaps(ports);
 
     private void AddConfiguredPorts(IHost host)
     {

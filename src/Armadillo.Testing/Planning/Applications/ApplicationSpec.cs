@@ -90,6 +90,6 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
                 References = Placeholders.FindReferences(texts),
             }),
         };
-        return application.ToInstanceSpec(new Dictionary<string, string>(), Placeholders.Fill);
+        return application.ToInstanceSpec();
     }
 }

@@ -16,20 +16,23 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
     /// <summary>Returns whether no other class runs beside a test class. Default: all may run in parallel.</summary>
     public Func<Type, bool>? IsSequential { get; init; }
 
+    /// <summary>Returns whether a static method is a set-up of each class that inherits it. Default: none is.</summary>
+    public Func<MethodInfo, bool>? RunsForEachClass { get; init; }
+
     /// <summary>Whether the framework says which class is running, so that no stack is needed for that.</summary>
     internal bool NamesClasses { get; private set; }
 
-    /// <summary>Returns the scope of a class; <see langword="null"/> in a suite that relies on inference alone.</summary>
+    /// <summary>Returns the scope of a class; <see langword="null"/> without a class.</summary>
     /// <param name="testClass">The class that the framework is running; <see langword="null"/> when it names none.</param>
     public SetUpScope? FindScope(Type? testClass)
     {
-        if (testClass is null || Get(testClass.Assembly).SetUps.FindDeclared(testClass) is not { } scope)
+        if (testClass is null)
         {
             return null;
         }
 
         NamesClasses = true;
-        return scope;
+        return Get(testClass.Assembly).SetUps.GetDeclared(testClass);
     }
 
     /// <summary>Ends the scope of <see cref="FindScope"/> after the last test and the teardown of its class.</summary>
@@ -39,7 +42,7 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
         ArgumentNullException.ThrowIfNull(testClass);
         if (_runs.TryGetValue(testClass.Assembly, out var run))
         {
-            run.Value.SetUps.FindDeclared(testClass)?.End();
+            run.Value.SetUps.GetDeclared(testClass).End();
         }
     }
 
@@ -65,6 +68,7 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
         var run = new AssemblyRun(writeProgress, getServicesType(assembly)) { CanSweepSuite = false, TestAssembly = assembly };
         run.SetUps.AreCreatedOnDemand = true;
         run.SetUps.IsSequential = IsSequential;
+        run.SetUps.RunsForEachClass = RunsForEachClass;
         EarlyFixtures.MoveTo(run);
         return run;
     }

@@ -10,9 +10,8 @@ namespace Armadillo.Testing.ForeignServers;
 /// developer's own database. Each finding is a warning at once, and is kept for the tests.
 /// </summary>
 /// <param name="rules">Decides whether a connection or a value leads to a foreign server.</param>
-/// <param name="options">Decides whether a finding is also refused.</param>
 /// <param name="warn">Shows a warning.</param>
-internal sealed class ForeignServerCheck(ForeignServerRules rules, TestOptions options, Action<string> warn)
+internal sealed class ForeignServerCheck(ForeignServerRules rules, Action<string> warn)
 {
     /// <summary>The connections that have been judged, with null for the allowed ones.</summary>
     private readonly ConcurrentDictionary<ObservedConnection, ForeignUse?> _connectionVerdicts = [];
@@ -89,7 +88,7 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, TestOptions o
         HookBoundary.AsRefusal(new InvalidOperationException(use.Message));
 
     /// <summary>The server of another fixture is not refused, but its use still fails the test at its end.</summary>
-    private bool MustRefuse(ForeignUse use) => options.FailOnForeignServers && !use.IsTestServer;
+    private static bool MustRefuse(ForeignUse use) => !use.IsTestServer;
 
     private void Report(ForeignUse use, bool canRefuse)
     {

@@ -175,7 +175,7 @@ internal sealed class ForeignServerRules(
 
         return new ForeignUse($"Test code that has the application's services has connected to {server.Product!.ProductName} at {address}. "
             + $"If one of those services did so, it does not use the server of {fixture}. "
-            + $"Otherwise, call this.AllowForeignServer(\"{address}\") in the constructor.");
+            + $"Otherwise, call AllowForeignServer(\"{address}\") in the constructor.");
     }
 
     private ForeignUse DescribeStaticState(string use) => new(
@@ -188,7 +188,7 @@ internal sealed class ForeignServerRules(
     private ForeignUse DescribeConnection(FixtureServer server, HostAndPort address, List<ConfiguredValue> values)
     {
         var cause = $"The application has connected to {server.Product!.ProductName} at {address}, and not to a server of {fixture}.";
-        var allowance = $"To use that server on purpose, call this.AllowForeignServer(\"{address}\") in the constructor.";
+        var allowance = $"To use that server on purpose, call AllowForeignServer(\"{address}\") in the constructor.";
         if (values.Find(value => value.Origin == ValueOrigin.Test) is { } stated)
         {
             return new ForeignUse($"{cause} Test code has put that address in {stated.Key}. {DescribeReplacement(server, stated)}");
@@ -213,5 +213,5 @@ internal sealed class ForeignServerRules(
 
     private string DescribeReplacement(FixtureServer server, ConfiguredValue value) =>
         $"Add this to the constructor of {fixture}: {server.WriteSettings(value)} "
-        + $"To use that server on purpose, add this instead: this.AllowForeignServer(\"{value.Key}\");";
+        + $"To use that server on purpose, add this instead: AllowForeignServer(\"{value.Key}\");";
 }

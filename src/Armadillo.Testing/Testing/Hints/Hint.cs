@@ -19,9 +19,6 @@ internal enum HintKind
 /// </summary>
 internal sealed record Hint(HintKind Kind, string Text)
 {
-    private const string ShareWork = "To share that work, write await fixture.OnceAsync(\"name\", token => SeedAsync(token)) in each "
-        + "set-up that needs it.";
-
     public static Hint RepeatedSeed { get; } = new(
         HintKind.Startup,
         "the application of this test failed to start with a duplicate key, and the baseline has the rows that an earlier start has "
@@ -38,11 +35,9 @@ internal sealed record Hint(HintKind Kind, string Text)
         + "Create it there, or use the fixture's ConnectionString.");
 
     public static Hint ObjectOfOtherSetUp(string name, string writer) => new(
-        HintKind.OtherSetUp, $"{name} existed during the set-up of {writer}, whose work only its own tests see. {ShareWork}");
-
-    public static Hint SkippedSetUp(string writer, string reader) => new(
         HintKind.OtherSetUp,
-        $"the same set-up wrote to the servers for {writer} and wrote nothing for {reader}, which lacks that data. {ShareWork}");
+        $"{name} existed during the set-up of {writer}, whose work only its own tests see. To share that work, write "
+        + "await fixture.OnceAsync(\"name\", token => SeedAsync(token)) in each set-up that needs it.");
 
     public static Hint LostObject(string name, string loss) => new(HintKind.LostObject, $"an earlier reset has removed {name}. {loss}");
 

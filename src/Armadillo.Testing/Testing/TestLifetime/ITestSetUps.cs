@@ -11,6 +11,12 @@ internal interface ITestSetUps
     /// <summary>Returns the step that checks which of their data the test starts with.</summary>
     TestStep CreateDataCheck(TopologyLease lease);
 
+    /// <summary>Returns the step that checks, after the reset, whether the test has used an application without its startup data.</summary>
+    TestStep CreateStartupCheck(TopologyLease lease);
+
+    /// <summary>Returns the step that checks whether the test uses servers that it has not declared.</summary>
+    TestStep CreateAddressCheck(TopologyLease lease);
+
     /// <summary>Returns the hint for a failed test that lacks the work of another set-up; null for any other.</summary>
     Hint? Explain(TopologyLease lease, HintEvidence evidence);
 

@@ -9,6 +9,9 @@ internal sealed class TestOnceCalls(AssemblyRun run, TestLeases leases, string n
 {
     private SetUp? _setUp;
 
+    /// <inheritdoc cref="SetUpOnceCalls.IsWorking"/>
+    public bool IsWorking => _setUp is { OnceCalls.IsWorking: true };
+
     public Task<object?> RunAsync(TopologyLease lease, OnceCall call)
     {
         if (lease.IsShared || lease.Resources.Count > 0)

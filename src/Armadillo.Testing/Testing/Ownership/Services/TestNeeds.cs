@@ -42,9 +42,6 @@ internal sealed class TestNeeds
     public bool IsIncomplete => _services.Any(service => service.Registration.HasFactory)
         || _types.Contains(typeof(IServiceProvider)) || _types.Contains(typeof(IServiceScopeFactory));
 
-    /// <summary>The needs of the class without those of its services.</summary>
-    public TestNeeds WithoutServices() => new(TestClass, static _ => null);
-
     private void Add(
         ServiceRequest dependency, ServiceContainer? home, Func<Type, ServiceContainer?> findContainer, ServiceDescriptor[] path)
     {

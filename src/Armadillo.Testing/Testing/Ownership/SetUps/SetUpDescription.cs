@@ -30,9 +30,6 @@ public sealed class SetUpDescription(string name, Type type)
     /// <summary>The fixture types with code of the user. A topology fixture does nothing before the first test.</summary>
     internal IEnumerable<Type> HolderTypes => FixtureTypes.Where(fixture => !fixture.IsAssignableTo(typeof(ITopologyFixture)));
 
-    /// <summary>The types whose code the framework calls for the group.</summary>
-    internal IReadOnlyList<Type> CodeTypes => [.. HolderTypes, type];
-
     /// <summary>Whether code of the user runs before or after the tests.</summary>
     internal bool HasCode => Methods.Count > 0 || HolderTypes.Any();
 }

@@ -32,7 +32,7 @@ internal interface IPoolMember
     long LeaseCount { get; }
 
     /// <summary>The maximum number of equal members; null for no limit, which only fixtures with an application use.</summary>
-    int? PoolSize { get; }
+    int PoolSize { get; }
 
     /// <summary>The memory that an equal member would need, in bytes.</summary>
     long RequiredMemory { get; }

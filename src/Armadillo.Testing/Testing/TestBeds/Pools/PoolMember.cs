@@ -27,12 +27,14 @@ internal abstract class PoolMember : IPoolMember
 
     public long LeaseCount => TestBed.Access.EntryCount;
 
-    public int? PoolSize => TestBed.Options.PoolSize;
+    public int PoolSize => TestBed.Options.PoolSize;
 
     public long RequiredMemory => TestBed.RequiredMemory;
 
     /// <summary>Exclusive members cannot take turns, so each of them gets a topology even on servers that others have started.</summary>
-    public string? CopyObstacle => IsExclusive ? CopyConflicts.Find(TestBed.Topology.Plan.Spec) : TestBed.FindCopyObstacle();
+    public string? CopyObstacle => IsExclusive
+        ? CopyConflicts.Find(TestBed.Topology.Plan.Spec)
+        : TestBed.ProcessWideResult ?? TestBed.FindCopyObstacle();
 
     public TimeLoss? FindEngineShortage(int startCount) => TestBed.FindEngineShortage(startCount);
 

@@ -142,10 +142,9 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         var problem = new TestLeftoversException(lease.Topology.Name, [.. leftovers.Select(item => item.ToString())], notRemoved, advice);
         lease.Topology.Events.Append(new Note(problem.Message));
 
-        // Earlier releases let a class share its servers whatever its services needed, and so never checked it.
-        // Beside a visitor, they failed a test only for what it had created with a kit's methods.
-        var wasUnchecked = lease.IsExclusiveForServices || (_hasOverlapped && !leftovers.Any(BelongsToTest));
-        if (lease.TestBed.Options.Leftovers == LeftoverMode.Fail && !wasUnchecked)
+        // Beside a visitor, only the kit's methods show that an item is the test's.
+        var mayBeOfVisitor = _hasOverlapped && !leftovers.Any(BelongsToTest);
+        if (lease.TestBed.Options.Leftovers == LeftoverMode.Fail && !mayBeOfVisitor)
         {
             end.Problems.Add(problem);
         }

@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>
+/// Fails a test that uses an application whose startup data is gone. What an application writes at its startup belongs to the test or the
+/// set-up that has started it, so a reset removes it, although a shared factory keeps the application for later tests.
+/// </summary>
+internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
+{
+    private readonly AssemblyRun _run;
+    private readonly IDisposable _watch;
+
+    /// <summary>The first test of each class that has built an application. Later ones cannot be the first user of a shared one.</summary>
+    private readonly ConcurrentDictionary<Type, TestIdentity> _firstBuilders = [];
+    private ImmutableList<Startup> _startups = [];
+
+    public ApplicationStartups(AssemblyRun run)
+    {
+        _run = run;
+        _watch = HostStartup.Watch(this);
+    }
+
+    public bool WatchesCaller => _run.SuiteSweep is null && FindStarter() is { TestBeds.Count: > 0 };
+
+    public async Task<Func<ApplicationHost, Task>?> OnBuildingAsync()
+    {
+        if (FindStarter() is not { } starter)
+        {
+            return null;
+        }
+
+        var watches = await Task.WhenAll(starter.TestBeds.Select(testBed => StartupWrites.WatchAsync(SetUpData.Of(testBed).Store
+            .GetActive(testBed.Topology)))).ConfigureAwait(false);
+        return async host =>
+        {
+            foreach (var (testBed, writes) in starter.TestBeds.Zip(watches))
+            {
+                if (testBed.Topology.Activity.MayUse(host) && await writes.EndAsync().ConfigureAwait(false))
+                {
+                    var startup = new Startup(starter, testBed, host, writes);
+                    ImmutableInterlocked.Update(ref _startups, all => all.RemoveAll(other => !other.Host.IsAlive).Add(startup));
+                }
+            }
+        };
+    }
+
+    /// <summary>Returns the step that judges a test after the reset.</summary>
+    public TestStep CreateCheck(TopologyLease lease, TestScope test) => new Check(this, lease, test);
+
+    public void Dispose() => _watch.Dispose();
+
+    /// <summary>A fixture that runs the application itself has the startup in its baseline.</summary>
+    private static bool MayLoseStartup(TestBed testBed) => testBed is { SharesData: false, Options.HasOwnApplication: false }
+        && !SetUpData.Of(testBed).Store.GetActive(testBed.Topology).HasStartup;
+
+    private Starter? FindStarter()
+    {
+        if (TestScope.Find(_run) is { } test)
+        {
+            var leases = test.Leases.All.Where(lease => !lease.IsShared && MayLoseStartup(lease.TestBed)).ToList();
+            var isFirst = leases.Count > 0 && !test.OnceCalls.IsWorking
+                && _firstBuilders.GetOrAdd(test.TestClass, test.Identity) == test.Identity;
+            return isFirst ? new Starter($"The test {test.Identity.DisplayName}", null, leases.ConvertAll(lease => lease.TestBed)) : null;
+        }
+
+        if (SetUpScope.Current is not { SetUp: { Phase: SetUpPhase.SettingUp, OnceCalls.IsWorking: false } setUp } scope || scope.Run != _run)
+        {
+            return null;
+        }
+
+        // No other class gets the servers of a fixture that this set-up has started.
+        var shared = scope.OuterFixtures.Concat(_run.Fixtures.Where(fixture => fixture.Owners.IsSupplied)).Select(fixture => fixture.TestBed);
+        var testBeds = setUp.Servers.OpenLeases.Select(lease => lease.TestBed).Where(shared.Contains).Where(MayLoseStartup);
+        return new Starter($"The set-up of {setUp.Name}", setUp, [.. testBeds]);
+    }
+
+    /// <summary>The code that is building an application.</summary>
+    /// <param name="Name">The subject of a sentence.</param>
+    /// <param name="SetUp">Null for a test.</param>
+    /// <param name="TestBeds">The servers that the code has to itself, and that later tests may use.</param>
+    private sealed record Starter(string Name, SetUp? SetUp, List<TestBed> TestBeds);
+
+    private sealed record Startup(Starter Starter, TestBed TestBed, ApplicationHost Host, StartupWrites Writes);
+
+    private sealed class Check(ApplicationStartups startups, TopologyLease lease, TestScope test) : TestStep
+    {
+        private List<(Startup Startup, ApplicationUse Use)> _watched = [];
+
+        public override Task BeginAsync()
+        {
+            var ownSetUps = test.Leases.SetUp?.Chain ?? [];
+            _watched =
+            [
+                .. from startup in startups._startups
+                   where !lease.IsShared && startup.TestBed == lease.TestBed && startup.Host.IsAlive
+                   where !ownSetUps.Contains(startup.Starter.SetUp)
+                   select (startup, new ApplicationUse(startup.Host, isCallerTest: () => TestScope.Find(startups._run) == test)),
+            ];
+            return Task.CompletedTask;
+        }
+
+        public override async Task EndAsync(TestEnd end)
+        {
+            _watched.ForEach(watched => watched.Use.Dispose());
+            foreach (var (startup, _) in _watched.Where(watched => watched.Use.IsSeen && lease.CanCleanUp))
+            {
+                if (!lease.TestBed.NeedsReplacement && await startup.Writes.AreMissingAsync(lease.Baseline!).ConfigureAwait(false))
+                {
+                    end.Problems.Add(new InvalidOperationException(
+                        $"{startup.Starter.Name} has started {startup.Host.Name}, so a reset has removed what that application wrote at "
+                        + "startup. Call the factory's StartServer() in a set-up that all its tests share, or derive the factory from "
+                        + $"WebFixture<Program>. To keep the start at its first use, set {StartupAdvice.Line} on the fixture."));
+                    end.IsExplained = true;
+                }
+            }
+        }
+    }
+}

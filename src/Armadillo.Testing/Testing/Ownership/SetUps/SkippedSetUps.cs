@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>
+/// Fails the tests of a class when the same set-up has written for one class and nothing for another, as it does behind a static flag. The
+/// data of a set-up belongs to its class, so the second class lacks it.
+/// </summary>
+internal sealed class SkippedSetUps
+{
+    /// <summary>The first set-up of each kind that has written something, and the first that has not.</summary>
+    private readonly ConcurrentDictionary<(string Kind, bool HasWritten), Outcome> _outcomes = [];
+
+    /// <summary>Checks a set-up that has ended and those around it. Of two parallel classes, either one may begin its tests first.</summary>
+    /// <param name="setUp">The set-up of a class.</param>
+    /// <param name="testBeds">The servers of its tests.</param>
+    /// <exception cref="InvalidOperationException">One class lacks the data of its set-up; the message has the line to write.</exception>
+    public void ThrowIfSkipped(SetUp setUp, IReadOnlyList<TestBed> testBeds)
+    {
+        var kind = string.Join(' ', testBeds.Select(testBed => testBed.FixtureName).Order(StringComparer.Ordinal));
+        foreach (var link in setUp.Chain.Where(link => link.HasCode))
+        {
+            // The same code may have nothing to write on top of other data.
+            kind += $"\n\n{link.Code}";
+            if (!testBeds.All(testBed => AreWritesKnown(link, testBed)))
+            {
+                return;
+            }
+
+            var own = Describe(link, testBeds);
+            _outcomes.TryAdd((kind, own.HasWritten), own);
+            if (_outcomes.TryGetValue((kind, !own.HasWritten), out var other))
+            {
+                ThrowIfSkipped(writer: own.HasWritten ? own : other, idle: own.HasWritten ? other : own);
+            }
+        }
+    }
+
+    private static void ThrowIfSkipped(Outcome writer, Outcome idle)
+    {
+        // A running application may have written by itself, so only the set-up's own call shows that it has done more.
+        if (!writer.BeganBesideApplication || (writer.HasAskedForServers && !idle.HasAskedForServers))
+        {
+            throw new InvalidOperationException(SetUpAdvice.Skipped(writer.Name, idle.Name));
+        }
+    }
+
+    private static bool AreWritesKnown(SetUp setUp, TestBed testBed) => setUp.Servers.Find(testBed) is { } lease
+        ? lease is { Mode: not ClassSetUpMode.Shared, Doubt: null, Failure: null, WasInterrupted: false, LeakedServer: null }
+            && Array.TrueForAll(lease.Saves, save => save.IsProven)
+        : !setUp.HasUsed(testBed.Topology);
+
+    private static Outcome Describe(SetUp setUp, IReadOnlyList<TestBed> testBeds)
+    {
+        var written = testBeds.Select(setUp.Servers.Find).OfType<SetUpLease>().Where(lease => lease.HasOwnWrites).ToList();
+        return new Outcome(setUp.Name, HasWritten: written.Count > 0)
+        {
+            BeganBesideApplication = written.TrueForAll(lease => lease.BeganBesideApplication),
+            HasAskedForServers = testBeds.Any(testBed => setUp.HasUsed(testBed.Topology)),
+        };
+    }
+
+    private sealed record Outcome(string Name, bool HasWritten)
+    {
+        public bool BeganBesideApplication { get; init; }
+
+        public bool HasAskedForServers { get; init; }
+    }
+}

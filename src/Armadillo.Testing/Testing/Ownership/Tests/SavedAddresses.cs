@@ -1,0 +1,102 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime;
+
+namespace Armadillo.Testing.Ownership;
+
+/// <summary>
+/// Fails one test if it uses servers through a saved address, without having declared their fixture. Such a test may run beside others on
+/// the same data, or may lack a seed that was written for the owner of the fixture.
+/// </summary>
+/// <param name="run">The run.</param>
+/// <param name="test">The test.</param>
+internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
+{
+    private volatile string? _usedFixture;
+    private bool _isReported;
+
+    /// <summary>Returns whether the tests on some servers depend on a reset.</summary>
+    public static bool IsReset(TestBed testBed)
+    {
+        try
+        {
+            return !testBed.SharesData && SetUpData.Of(testBed).IsReset(testBed);
+        }
+        catch (ObjectDisposedException)
+        {
+            // Its owner runs in parallel.
+            return false;
+        }
+    }
+
+    /// <summary>Notes that the test has sent a request, which only some drivers show.</summary>
+    public void NoteRequest(TestBed testBed)
+    {
+        // A test can also start a fixture, whose migrations and seeds then run in the context of that test.
+        var isOfStart = testBed.Access.EntryCount == 0 || ResourceOwner.Current is { IsFixture: true };
+        if (!isOfStart && !IsDeclared(testBed) && IsReset(testBed))
+        {
+            _usedFixture = testBed.FixtureName;
+        }
+    }
+
+    /// <summary>Returns the step that notices other drivers, on servers that the test has got only because it might use them.</summary>
+    public TestStep CreateCheck(TopologyLease lease) => new Check(this, lease);
+
+    public void Report(TestEnd end)
+    {
+        if (_usedFixture is { } fixture && !_isReported)
+        {
+            _isReported = true;
+            end.Problems.Add(DeclarationAdvice.RefuseSavedAddress(fixture, test.TestClass.Name));
+            end.IsExplained = true;
+        }
+    }
+
+    private bool IsDeclared(TestBed testBed) => test.Leases.Find(testBed) is { IsPrecaution: false }
+        || run.Fixtures.Any(fixture => fixture.TestBed == testBed && (test.Has(fixture) || fixture.Owners.Includes(test)));
+
+    private sealed class Check(SavedAddresses addresses, TopologyLease lease) : TestStep
+    {
+        private List<ApplicationHost> _hosts = [];
+        private int _requestCount;
+        private ChangeWatch? _watch;
+
+        public override async Task BeginAsync()
+        {
+            if (!lease.IsPrecaution || lease.Baseline is not { } baseline)
+            {
+                return;
+            }
+
+            _hosts = [.. lease.Topology.Activity.Hosts];
+            _requestCount = CountRequests();
+
+            // An application may write without any test.
+            if (_hosts.Count == 0 && baseline.GetApplications().Count == 0)
+            {
+                _watch = await ChangeWatch.BeginAsync(baseline, lease.Run.CancellationToken).ConfigureAwait(false);
+            }
+        }
+
+        public override async Task ExamineAsync(TestEnd end)
+        {
+            if (!lease.IsPrecaution || !lease.CanCleanUp || addresses.IsDeclared(lease.TestBed))
+            {
+                return;
+            }
+
+            var changes = _watch is null ? [] : await _watch.FindChangesAsync(CancellationToken.None).ConfigureAwait(false);
+            if (changes.Exists(change => change.IsProven) || CountRequests() > _requestCount)
+            {
+                addresses._usedFixture = lease.TestBed.FixtureName;
+                addresses.Report(end);
+            }
+        }
+
+        private int CountRequests() => _hosts.Sum(host => host.RequestCount);
+    }
+}

@@ -29,8 +29,7 @@ public sealed class BlockedThreadTests
         });
         var application = await built.Task.WaitAsync(limit.Token);
 
-        while (!ApplicationThreads.HasBlockedPoolThread(application, countsRun: true)
-            || ApplicationThreads.HasBlockedPoolThread(application, countsRun: false) == startsHost)
+        while (ApplicationThreads.IsWorking(application) || ApplicationThreads.HasBlockedPoolThread(application) == startsHost)
         {
             Assert.False(limit.IsCancellationRequested, "The thread is not classified as expected.");
             await Task.Delay(25);

@@ -73,12 +73,11 @@ public sealed class ClassSchemaTests(ExistingServers existing)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task On_an_existing_server_classes_share_their_set_ups_and_teardowns_with_a_warning(bool isMariaDb)
+    public async Task With_Shared_classes_on_an_existing_server_share_their_set_ups_and_teardowns(bool isMariaDb)
     {
         var address = await existing.GetAddressAsync(isMariaDb ? "mariadb" : "postgres");
         ITopologySpec spec = isMariaDb ? new MariaDbSpec { ExistingServer = address } : new PostgresSpec { ExistingServer = address };
-        var warnings = new RunWarnings();
-        await using var tests = await Series.StartAsync(() => new ShopDatabase(spec), warnings.CreateRun());
+        await using var tests = await Series.StartAsync(() => new ShopDatabase(spec) { ClassSetUps = ClassSetUpMode.Shared });
         var shop = tests.Fixture;
         (string SetUp, string TearDown)[] classes =
         [
@@ -94,8 +93,6 @@ public sealed class ClassSchemaTests(ExistingServers existing)
             await series.RunAsync(async () => Assert.Equal("2", await shop.RunAsync($"INSERT INTO orders VALUES ('own'); {Count}")));
             await series.EndAsync(() => shop.RunAsync(tearDown));
         }
-
-        Assert.Contains("If that is intended, set Tests:ClassSetUps=Shared", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -117,15 +114,15 @@ public sealed class ClassSchemaTests(ExistingServers existing)
     }
 
     [Fact]
-    public async Task With_PerClass_an_existing_server_refuses_the_test_that_would_see_the_data_of_another_class()
+    public async Task An_existing_server_refuses_the_test_that_would_see_the_data_of_another_class()
     {
         var spec = new PostgresSpec { ExistingServer = await existing.GetAddressAsync("postgres") };
-        await using var tests = await Series.StartAsync(() => new ShopDatabase(spec) { ClassSetUps = ClassSetUpMode.PerClass });
+        await using var tests = await Series.StartAsync(() => new ShopDatabase(spec));
         await new ClassSeries<ShopDatabase>(tests, "First").SetUpAsync(() => tests.Fixture.RunAsync(Seed("tea")));
 
         var refusal = await new ClassSeries<ShopDatabase>(tests, "Second").RunRefusedAsync();
 
-        Assert.Contains("has room for only one baseline", refusal, StringComparison.Ordinal);
+        Assert.Contains("If that is intended, set Tests:ClassSetUps=Shared", refusal, StringComparison.Ordinal);
     }
 
     private static ITopologySpec CreateSpec(bool isMariaDb) =>

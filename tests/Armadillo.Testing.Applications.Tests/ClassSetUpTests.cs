@@ -53,6 +53,23 @@ public sealed class ClassSetUpTests
     }
 
     [Fact]
+    public async Task With_Shared_all_classes_get_what_a_set_up_writes_until_its_teardown_removes_it()
+    {
+        await using var tests = await Series.StartAsync(() => new ShopCache { FirstProduct = "tea", ClassSetUps = ClassSetUpMode.Shared });
+        var shop = tests.Fixture;
+        var (first, second) = (new ClassSeries<ShopCache>(tests, "First"), new ClassSeries<ShopCache>(tests, "Second"));
+
+        await first.SetUpAsync(() => shop.AddAsync("milk"));
+        await first.RunAsync(() => shop.AddAsync("crumbs"));
+        await first.EndAsync();
+        await second.SetUpAsync(() => shop.AddAsync("rice"));
+        await second.RunAsync(() => shop.ExpectAsync("milk,rice,tea"));
+        await second.EndAsync(() => ShopCache.RunAsync(shop.ConnectionString, "LREM", ShopCache.Key, 0, "rice"));
+
+        await tests.RunAsync(() => shop.ExpectAsync("milk,tea"));
+    }
+
+    [Fact]
     public async Task Rows_of_a_set_up_and_of_a_teardown_are_removed_by_the_fast_path()
     {
         await using var tests = await Series.StartAsync(() => CreateShop());

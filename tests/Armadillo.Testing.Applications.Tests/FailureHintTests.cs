@@ -177,10 +177,8 @@ public sealed class FailureHintTests(FailureHintTests.Restricted restricted, Fai
         await using var tests = await StartAsync(new PostgresSpec { Migrations = [SqlMigration.FromSql(Orders)] });
         var shop = tests.Fixture;
         await SetUpAsync("First", "Seed", SeedAsync);
-        var skipped = await SetUpAsync("Second", "Seed", () => shop.RunAsync("SELECT 1"));
         var unrelated = await SetUpAsync("Other", "Connect", () => shop.RunAsync("SELECT 1"));
 
-        AssertHint("for First and wrote nothing for Second.*OnceAsync", await skipped.RunFailingAsync(ExpectTeaAsync));
         AssertHint("notes existed during the set-up of First.*OnceAsync", await unrelated.RunFailingAsync(ReadNotesAsync));
         AssertNoHint(await unrelated.RunFailingAsync(ExpectTeaAsync));
         AssertNoHint(await unrelated.RunFailingAsync(() => shop.RunAsync(Misspelled)));

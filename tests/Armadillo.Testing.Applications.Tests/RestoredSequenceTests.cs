@@ -3,7 +3,7 @@ using Armadillo.Testing.Tests;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Applications.Tests.Level1;
+namespace Armadillo.Testing.Applications.Tests;
 
 /// <summary>Without <c>AdvanceSequences</c>, the reset restores the sequences under a <c>WebFixture</c> too.</summary>
 [Slow]

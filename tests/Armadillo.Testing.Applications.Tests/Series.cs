@@ -21,11 +21,6 @@ internal static class Series
         using var entered = tests.Run.Enter();
         await fixture.StartAsync();
     }
-
-    /// <summary>Creates a series in a run with inference.</summary>
-    public static TestSeries<TFixture> AtLevel1<TFixture>(Func<TFixture> create, RunWarnings? warnings = null)
-        where TFixture : ITopologyFixture =>
-        new(create, new AssemblyRun(static _ => { }, configure: services => services.UseLevel1()) { Warn = (warnings ?? new()).Enqueue });
 }
 
 /// <summary>Collects the warnings that belong to no test.</summary>

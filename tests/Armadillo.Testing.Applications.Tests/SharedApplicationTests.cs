@@ -1,10 +1,11 @@
 using Armadillo.Testing.RabbitMq;
+using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RabbitMQ.Client;
 using static Armadillo.Testing.Applications.Tests.RabbitMqApplicationTests;
 
-namespace Armadillo.Testing.Applications.Tests.Level1;
+namespace Armadillo.Testing.Applications.Tests;
 
 [Collection(nameof(SharedBroker))]
 public sealed class SharedApplicationTests(SharedBroker shared)
@@ -12,7 +13,7 @@ public sealed class SharedApplicationTests(SharedBroker shared)
     [Fact]
     public async Task An_application_that_a_test_starts_and_stores_in_a_field_keeps_what_it_declares_at_first_use()
     {
-        await using var tests = Series.AtLevel1(() => new ShopDatabase(new RabbitMqSpec { ExistingServer = shared.Address })
+        await using var tests = new TestSeries<ShopDatabase>(() => new ShopDatabase(new RabbitMqSpec { ExistingServer = shared.Address })
         {
             BaselineApplication = broker => UseAsync(broker.ConnectionString, channel => channel.ExchangeDeclareAsync("a", "fanout", true)),
         });

@@ -69,12 +69,6 @@ internal sealed class ShopCache() : SystemFixture(new RedisSpec())
     protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
         FirstProduct is null ? Task.CompletedTask : AddAsync(FirstProduct);
 
-    protected override void ConfigureServices(IServiceCollection services)
-    {
+    protected override void ConfigureServices(IServiceCollection services) =>
         services.Configure<TestOptions>(options => options.ClassSetUps = ClassSetUps);
-        if (BaselineAfterStartup)
-        {
-            services.UseLevel1();
-        }
-    }
 }

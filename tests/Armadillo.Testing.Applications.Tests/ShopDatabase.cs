@@ -71,15 +71,9 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
         await host.StopAsync();
     }
 
-    protected override void ConfigureServices(IServiceCollection services)
-    {
+    protected override void ConfigureServices(IServiceCollection services) =>
         services.Configure<TestOptions>(options =>
             (options.VerifyReset, options.ClassSetUps, options.FailureBundles) = (VerifyReset, ClassSetUps, false));
-        if (BaselineAfterStartup)
-        {
-            services.UseLevel1();
-        }
-    }
 
     private sealed class Migrator(Func<Task> migrateAsync) : IHostedService
     {

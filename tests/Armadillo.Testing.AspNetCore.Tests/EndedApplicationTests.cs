@@ -2,21 +2,11 @@ using System.Net;
 using Armadillo.Testing.NotesProgram;
 using Armadillo.Testing.Tests;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.AspNetCore.Tests.Level1;
+namespace Armadillo.Testing.AspNetCore.Tests;
 
 public sealed class EndedApplicationTests
 {
-    [Fact]
-    public async Task The_services_of_an_ended_application_stay_available()
-    {
-        await using var shop = new Scripted { IsLevel1 = true }.With(builder => Task.FromResult(builder.Build()));
-        await shop.StartAsync();
-
-        Assert.NotNull(shop.Services.GetService<IConfiguration>());
-    }
-
     [Fact]
     public async Task An_application_that_ends_on_existing_data_gets_new_servers()
     {
@@ -41,10 +31,6 @@ public sealed class EndedApplicationTests
             }
         });
 
-        public NeedsEmptyServer()
-        {
-            IsLevel1 = true;
-            Settings["Script"] = _script;
-        }
+        public NeedsEmptyServer() => Settings["Script"] = _script;
     }
 }

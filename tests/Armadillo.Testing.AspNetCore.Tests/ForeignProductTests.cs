@@ -161,8 +161,8 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
                 new RabbitMqSpec { Name = "Bus" },
                 Notebook.Database)
         {
-            this.AllowForeignServer("Reports");
-            this.AllowForeignServer("allowed.invalid:7000");
+            AllowForeignServer("Reports");
+            AllowForeignServer("allowed.invalid:7000");
         }
 
         /// <summary>No test writes, so none needs a reset of the six servers.</summary>

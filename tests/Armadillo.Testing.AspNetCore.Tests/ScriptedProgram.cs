@@ -62,8 +62,6 @@ public class Scripted : WebFixture<ScriptedProgram>
     {
     }
 
-    public bool IsLevel1 { get; init; }
-
     public bool UsesHostBuilder { get; init; }
 
     public Scripted With(Func<WebApplicationBuilder, Task> mainAsync)
@@ -80,12 +78,6 @@ public class Scripted : WebFixture<ScriptedProgram>
     protected override void ConfigureWebHost(IWebHostBuilder builder) =>
         builder.UseContentRoot(AppContext.BaseDirectory).UseSetting("hostBuilder:reloadConfigOnChange", "false");
 
-    protected override void ConfigureFixtureServices(IServiceCollection services)
-    {
+    protected override void ConfigureFixtureServices(IServiceCollection services) =>
         services.Configure<TestOptions>(options => options.FailureBundles = false);
-        if (IsLevel1)
-        {
-            services.UseLevel1();
-        }
-    }
 }

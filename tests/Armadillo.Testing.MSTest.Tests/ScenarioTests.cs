@@ -7,16 +7,6 @@ public sealed class MSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")
     protected override string Filter => MainScenarios;
 }
 
-public sealed class MSTestLevel1Run() : Level1Run("Armadillo.Testing.MSTest.Scenarios");
-
-public sealed class Level1Tests(MSTestLevel1Run run) : Level1ScenarioTests(run), IClassFixture<MSTestLevel1Run>
-{
-    private readonly MSTestLevel1Run _run = run;
-
-    [Fact]
-    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "Hook", testCount: 6);
-}
-
 public sealed class SweptMSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")
 {
     protected override string Filter => "FullyQualifiedName~Requiring.Has_what_it_needs";

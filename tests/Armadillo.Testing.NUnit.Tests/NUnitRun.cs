@@ -22,23 +22,29 @@ public sealed class DebuggedTests(DebuggedRun run) : IClassFixture<DebuggedRun>
     public void Tests_have_no_time_limit() => Assert.Equal(["Passed"], run.GetOutcomes("Debugged."));
 }
 
-public sealed class NUnitLevel1Run() : Level1Run("Armadillo.Testing.NUnit.Scenarios")
+/// <summary>Runs the habits of a moved suite alone, because their static fixtures stay running.</summary>
+public sealed class HabitRun() : SuiteRun("Armadillo.Testing.NUnit.Scenarios")
 {
-    protected override string Filter => "FullyQualifiedName~.Level1.&FullyQualifiedName!~.SetUps.";
+    protected override string Filter => "FullyQualifiedName~.Habits.";
 }
 
-[Slow]
-public sealed class Level1Tests(NUnitLevel1Run run) : Level1ScenarioTests(run), IClassFixture<NUnitLevel1Run>;
-
-/// <summary>Without other classes, so that the set-up of the group starts the static fixture before any class reads it.</summary>
-public sealed class Level1SetUpRun() : Level1Run("Armadillo.Testing.NUnit.Scenarios", "NUnit.NumberOfTestWorkers=2")
-{
-    protected override string Filter => "FullyQualifiedName~.SetUps.";
-}
-
-[Slow]
-public sealed class Level1SetUpTests(Level1SetUpRun run) : IClassFixture<Level1SetUpRun>
+public sealed class HabitTests(HabitRun run) : IClassFixture<HabitRun>
 {
     [Fact]
-    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(run, "SetUpOf", testCount: 55);
+    public void A_base_class_that_starts_a_static_fixture_once_fails_the_next_class_with_the_line()
+    {
+        Assert.Equal(["Passed", "Failed"], run.GetOutcomes("StartsOnce"));
+        Assert.Contains("AssemblyWideFixture(typeof(StaticShelf))", run["StartsOnce2.Writes"].Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_static_flag_in_a_base_class_fails_the_next_class_with_the_line()
+    {
+        Assert.Equal(["Passed", "Failed"], run.GetOutcomes("SeedsOnce"));
+        Assert.Contains("await fixture.OnceAsync(", run["SeedsOnce2.Reads"].Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Classes_that_tell_their_base_class_what_to_seed_pass() =>
+        Assert.Equal(["Passed", "Passed", "Passed", "Passed"], run.GetOutcomes("Chooses"));
 }

@@ -2,7 +2,20 @@ namespace Armadillo.Testing.SuiteSweeps.Tests;
 
 public sealed class XunitV3Run() : SweptRun(XunitV3, "races")
 {
-    protected override string Filter => "FullyQualifiedName!~Scenarios.Habits&FullyQualifiedName!~Has_one_bug_behind_another";
+    protected override string Filter =>
+        "FullyQualifiedName!~Scenarios.Habits&FullyQualifiedName!~Has_one_bug_behind_another&FullyQualifiedName!~.LateAddress.";
+}
+
+public sealed class LateAddressRun() : SweptRun(XunitV3, "races")
+{
+    protected override string Filter => "FullyQualifiedName~.LateAddress.";
+}
+
+public sealed class LateAddressTests(LateAddressRun run) : IClassFixture<LateAddressRun>
+{
+    [Fact]
+    public void Among_parallel_tests_a_request_belongs_to_the_one_that_has_built_its_application() =>
+        Assert.Equal(["passed | POST /accounts"], run.Rows);
 }
 
 /// <summary>Sweeps an xUnit v3 suite with parallel classes on three kinds of server.</summary>

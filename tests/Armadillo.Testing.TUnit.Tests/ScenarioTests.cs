@@ -3,27 +3,9 @@ using Armadillo.Testing.SuiteRuns;
 namespace Armadillo.Testing.TUnit.Tests;
 
 /// <summary>Runs the scenarios.</summary>
-public sealed class TUnitRun() : SuiteRun("Armadillo.Testing.TUnit.Scenarios", "--treenode-filter", "/*/(!*.Level1)/*/*")
+public sealed class TUnitRun() : SuiteRun("Armadillo.Testing.TUnit.Scenarios")
 {
     public override TestPlatform Platform => TestPlatform.Program;
-}
-
-public sealed class TUnitLevel1Run() : Level1Run("Armadillo.Testing.TUnit.Scenarios")
-{
-    public override TestPlatform Platform => TestPlatform.Program with { Settings = ["--treenode-filter", "/*/*.Level1/*/*"] };
-
-    protected override string? Filter => null;
-}
-
-public sealed class Level1Tests(TUnitLevel1Run run) : Level1ScenarioTests(run), IClassFixture<TUnitLevel1Run>
-{
-    private readonly TUnitLevel1Run _run = run;
-
-    [Fact]
-    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "Hook", testCount: 6);
-
-    [Fact]
-    public void What_a_hook_writes_before_a_test_is_reset() => Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("StaticFixtureInHook."));
 }
 
 public sealed class TUnitInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.TUnit.Scenarios", TestPlatform.Program);

@@ -11,7 +11,7 @@ public sealed partial class ArchitectureTests
     private static readonly string _sources = Path.GetFullPath(Path.Combine(GetThisFilePath(), "../../../src"));
 
     /// <summary>The top layer of the core.</summary>
-    private static readonly string[] _addOns = ["Sweeps", "Inference", "MigrationFolders"];
+    private static readonly string[] _addOns = ["Sweeps", "MigrationFolders"];
 
     /// <summary>The layers of the core, from the bottom.</summary>
     private static readonly string[] _layers = ["Platform", "Execution", "Traffic", "Planning", "Runtime", "Testing", .. _addOns];
@@ -269,7 +269,7 @@ public sealed partial class ArchitectureTests
     /// <summary>The core has its folders in layers, so the layer is part of their names.</summary>
     private static string GetFolder(string[] segments) => segments switch
     {
-        [("Inference" or "MigrationFolders") and var addOn, _, ..] => addOn,
+        ["MigrationFolders", _, ..] => "MigrationFolders",
         [var layer, var folder, _, ..] when _layers.Contains(layer) => $"{layer}/{folder}",
         [var folder, _, ..] => folder,
         _ => "",

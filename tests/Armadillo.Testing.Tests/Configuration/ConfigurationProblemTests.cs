@@ -5,6 +5,8 @@ namespace Armadillo.Testing.Tests.Configuration;
 
 public sealed class ConfigurationProblemTests : IDisposable
 {
+    private const string Changelog = "CHANGELOG.md lists the settings that were removed.";
+
     private readonly TestConfiguration _configuration = new();
 
     public void Dispose() => _configuration.Dispose();
@@ -19,7 +21,8 @@ public sealed class ConfigurationProblemTests : IDisposable
         var names = key.Split(':');
         _configuration.WithFile("{" + string.Join(": {", names.Select(name => $"\"{name}\"")) + ": 3" + new string('}', names.Length));
 
-        Assert.Equal([$"The key '{key}' in <dir>/armadillo.json is not a setting. Did you mean '{nearest}'?"], _configuration.GetProblems());
+        Assert.Equal(
+            [$"The key '{key}' in <dir>/armadillo.json is not a setting. Did you mean '{nearest}'? {Changelog}"], _configuration.GetProblems());
     }
 
     [Theory]
@@ -28,7 +31,9 @@ public sealed class ConfigurationProblemTests : IDisposable
     [InlineData("ARMADILLO_TESTS__LEFTOVER", "ARMADILLO_TESTS__LEFTOVERS")]
     [InlineData("ARMADILLO_LIFECYCL__START_TIMEOUT", "ARMADILLO_LIFECYCLE__START_TIMEOUT")]
     public void A_misspelled_variable_is_an_error_that_names_the_nearest_variable(string name, string nearest) =>
-        Assert.Equal([$"The variable {name} is not a setting. Did you mean {nearest}?"], _configuration.WithVariable(name, "3").GetProblems());
+        Assert.Equal(
+            [$"The variable {name} is not a setting. Did you mean {nearest}? {Changelog}"],
+            _configuration.WithVariable(name, "3").GetProblems());
 
     [Theory]
     [InlineData("ARMADILLO_HOME", "/opt/armadillo")]
@@ -109,7 +114,7 @@ public sealed class ConfigurationProblemTests : IDisposable
         var given = new ConfigurationBuilder().AddInMemoryCollection(new Dictionary<string, string?> { ["Port"] = "1" }).Build();
 
         Assert.Equal(
-            ["The key 'Port' in the tests' settings is not a setting. Did you mean 'Ports'?"],
+            [$"The key 'Port' in the tests' settings is not a setting. Did you mean 'Ports'? {Changelog}"],
             _configuration.GetProblems(services => services.AddArmadilloConfiguration(given, "the tests' settings")));
     }
 

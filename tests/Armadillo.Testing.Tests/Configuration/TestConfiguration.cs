@@ -12,8 +12,6 @@ internal sealed class TestConfiguration : IDisposable
 
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("armadillo-configuration-").FullName;
 
-    public string? ProjectLevel { get; set; }
-
     public TestConfiguration WithFile(string json, string name = "armadillo.json")
     {
         System.IO.File.WriteAllText(Path.Combine(Directory, name), json);
@@ -29,7 +27,7 @@ internal sealed class TestConfiguration : IDisposable
     public ServiceProvider Build(Action<IServiceCollection>? add = null)
     {
         var variables = new ConfigurationBuilder().AddInMemoryCollection(_variables).Build();
-        var environment = new ConfigurationEnvironment(Directory, variables) { ProjectLevel = ProjectLevel };
+        var environment = new ConfigurationEnvironment(Directory, variables);
         var services = new ServiceCollection().AddSingleton(environment).AddArmadillo();
         add?.Invoke(services);
         return services.BuildServiceProvider();

@@ -19,7 +19,7 @@ public sealed class SharingTests
         Check(SharingMode.Pooled, _ofClass);
         Check(
             SharingMode.Shared,
-            _ofClass with { PoolSize = null },
+            _ofClass with { PoolSize = 1 },
             _ofClass with { TestsShareData = true },
             _ofClass with { BelongsToClass = false });
         Check(
@@ -32,7 +32,7 @@ public sealed class SharingTests
     [Fact]
     public void The_servers_of_an_application_are_handed_over_or_private()
     {
-        var web = _ofClass with { HasApplication = true, PoolSize = null };
+        var web = _ofClass with { HasApplication = true, PoolSize = 1 };
 
         Check(SharingMode.ApplicationHandover, web);
         Check(SharingMode.ReusedFixture, web with { BelongsToClass = false, ReusesApplication = true });

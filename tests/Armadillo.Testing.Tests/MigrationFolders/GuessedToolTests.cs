@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Tests.MigrationFolders;
 
@@ -268,7 +269,7 @@ public sealed class GuessedToolTests : IDisposable
         _folder.Write("1_a.sql", $"{up}\n{down}");
 
         Assert.Equal(up, _folder.Read()[0].FolderMigration!.Read()[0].Text.TrimEnd());
-        Assert.Equal(up, MigrationFiles.RemoveDownPartOrThrow($"{up}\n{down}").TrimEnd());
+        Assert.Equal(up, RemoveDownPart($"{up}\n{down}").TrimEnd());
         Assert.Contains("1_a.sql (line 2)", GetWarning(), StringComparison.Ordinal);
     }
 
@@ -278,11 +279,11 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData($"CREATE TABLE v (n int REFERENCES a ON DELETE CASCADE);\n-- up\n{Insert}\n-- down\n{Insert}")]
     [InlineData($"{Insert}\n-- Down migration: none, the rows stay\nSELECT 1;")]
     public void A_comment_that_resembles_a_marker_removes_nothing(string sql) =>
-        Assert.Equal(sql, MigrationFiles.RemoveDownPartOrThrow(sql));
+        Assert.Equal(sql, RemoveDownPart(sql));
 
     [Fact]
     public void A_down_section_may_insert_what_a_routine_has_removed() =>
-        Assert.Equal("-- Up\nCALL retire();", MigrationFiles.RemoveDownPartOrThrow($"-- Up\nCALL retire();\n-- Down\n{Insert}").TrimEnd());
+        Assert.Equal("-- Up\nCALL retire();", RemoveDownPart($"-- Up\nCALL retire();\n-- Down\n{Insert}").TrimEnd());
 
     [Theory]
     [InlineData("--- Down migration: by hand\nDELETE FROM a;")]
@@ -325,4 +326,6 @@ public sealed class GuessedToolTests : IDisposable
         entries.ForEach(entry => _folder.Write(entry[0], entry.ElementAtOrDefault(1) ?? "SELECT 1;"));
         return entries.ConvertAll(entry => entry[0]);
     }
+
+    private static string RemoveDownPart(string sql) => MigrationFiles.RemoveDownPartOrThrow(sql, SqlDialect.DollarQuotes);
 }

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Tests.MigrationFolders;
 
@@ -57,7 +58,7 @@ public sealed class ScriptReadingTests : IDisposable
     public void A_comment_about_the_down_migration_removes_nothing(string sql)
     {
         Assert.Equal(sql, MigrationFiles.RemoveDownPart(sql));
-        Assert.Equal(sql, MigrationFiles.RemoveDownPartOrThrow(sql));
+        Assert.Equal(sql, RemoveDownPart(sql));
     }
 
     [Theory]
@@ -69,14 +70,14 @@ public sealed class ScriptReadingTests : IDisposable
     [InlineData("-- Up Migration\n", "-- Down Migration\nDROP TABLE a;")]
     [InlineData("", "-- Down migration\nDROP TABLE a;")]
     public void A_heading_begins_the_down_section(string up, string down) =>
-        Assert.Equal(up + new string('\n', down.Count('\n')), MigrationFiles.RemoveDownPartOrThrow(up + down));
+        Assert.Equal(up + new string('\n', down.Count('\n')), RemoveDownPart(up + down));
 
     [Theory]
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;")]
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;\n-- Down migration\n")]
     public void A_line_that_may_be_a_comment_is_refused_but_stays_a_marker_for_released_callers(string sql)
     {
-        var failure = Assert.Throws<InvalidDataException>(() => MigrationFiles.RemoveDownPartOrThrow(sql));
+        var failure = Assert.Throws<InvalidDataException>(() => RemoveDownPart(sql));
 
         Assert.StartsWith("line 2: ", failure.Message, StringComparison.Ordinal);
         Assert.Equal(sql.Split('\n')[0], MigrationFiles.RemoveDownPart(sql).TrimEnd());
@@ -173,4 +174,6 @@ public sealed class ScriptReadingTests : IDisposable
         File.WriteAllBytes(path, File.ReadAllBytes(path)[..^20]);
         Assert.Throws<InvalidDataException>(step.Read);
     }
+
+    private static string RemoveDownPart(string sql) => MigrationFiles.RemoveDownPartOrThrow(sql, SqlDialect.DollarQuotes);
 }

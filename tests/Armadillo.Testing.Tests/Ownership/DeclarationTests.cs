@@ -1,15 +1,14 @@
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Tests.Baselines;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Tests.Ownership;
 
 public sealed class DeclarationTests
 {
     [Fact]
-    public async Task Without_inference_only_the_class_that_starts_a_fixture_may_use_it()
+    public async Task Only_the_class_that_starts_a_fixture_may_use_it()
     {
-        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun(InferenceMode.Off));
+        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun());
         await using var own = tests.Create(() => new Library());
         var owner = new ClassSeries<Library>(tests, "Owner");
         Scenarios.Shelf stored = null!;
@@ -38,12 +37,10 @@ public sealed class DeclarationTests
         }
     }
 
-    [Theory]
-    [InlineData(InferenceMode.Off)]
-    [InlineData(InferenceMode.On)]
-    public async Task Any_test_may_use_a_fixture_with_shared_data_that_another_test_has_started(InferenceMode mode)
+    [Fact]
+    public async Task Any_test_may_use_a_fixture_with_shared_data_that_another_test_has_started()
     {
-        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun(mode));
+        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun());
         await using var container = tests.Create(() => new Library { TestsShareData = true });
 
         await tests.RunAsync(async () =>
@@ -56,23 +53,27 @@ public sealed class DeclarationTests
         await tests.RunAsync(() => container.ExpectAsync("plays", "poems"));
     }
 
-    [Fact]
-    public async Task OnceAsync_overrules_the_guess_that_a_fixture_is_private_to_the_class_that_has_created_it()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_set_up_that_writes_for_only_one_of_two_classes_fails_the_later_one(bool hasOwnServers)
     {
-        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun(InferenceMode.On));
-        Library created = null!;
+        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun());
+        await using var other = tests.Create(() => new Library());
+        var first = new ClassSeries<Library>(tests, "First", method: "Seed");
+        var second = new ClassSeries<Library>(tests, "Second", method: "Seed");
+        var ofSecond = hasOwnServers ? other : tests.Fixture;
 
-        await new ClassSeries<Library>(tests, "First").SetUpAsync(async () =>
+        await first.SetUpAsync(async () =>
         {
-            created = tests.Create(() => new Library());
-            await created.AddOnceAsync("plays");
-            await created.AddAsync("own");
+            await tests.Fixture.StartAsync();
+            await tests.Fixture.AddAsync("plays");
         });
+        await first.RunAsync(() => tests.Fixture.ExpectAsync("plays"));
+        await second.SetUpAsync(() => ofSecond.StartAsync());
 
-        await using (created)
-        {
-            await tests.RunAsync(() => created.ExpectAsync());
-        }
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => second.RunAsync(() => Task.CompletedTask, ofSecond));
+        Assert.Matches("for First and wrote nothing for Second.*await fixture.OnceAsync", refusal.Message);
     }
 
     [Fact]
@@ -84,38 +85,12 @@ public sealed class DeclarationTests
     }
 
     [Theory]
-    [InlineData(InferenceMode.Off)]
-    [InlineData(InferenceMode.On)]
-    public async Task A_static_flag_shares_data_only_with_inference_and_the_run_then_names_the_declaration_once(InferenceMode mode)
+    [InlineData(Change.None, true)]
+    [InlineData(Change.Assignment, false)]
+    [InlineData(Change.Item, false)]
+    public async Task Equal_fixtures_share_servers_only_if_OnStartedAsync_leaves_them_unchanged(Change change, bool share)
     {
-        var warnings = new List<string>();
-        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun(mode, warnings.Add));
-        Flagged.IsDone = false;
-
-        for (var index = 0; index < 3; index++)
-        {
-            var series = new ClassSeries<Library>(tests, $"Class{index}", typeof(Flagged));
-            await series.SetUpAsync(() => Flagged.SeedAsync(tests.Fixture));
-            await series.RunAsync(() => tests.Fixture.ExpectAsync(index == 0 || mode == InferenceMode.On ? ["plays"] : []));
-        }
-
-        Assert.Equal(mode == InferenceMode.On ? 1 : 0, warnings.Count);
-        Assert.All(warnings, hint => Assert.Matches("Flagged.IsDone .* await fixture.OnceAsync", hint));
-    }
-
-    [Theory]
-    [InlineData(InferenceMode.On, Change.None, true)]
-    [InlineData(InferenceMode.On, Change.Assignment, true)]
-    [InlineData(InferenceMode.On, Change.Item, true)]
-    [InlineData(InferenceMode.On, Change.Entry, true)]
-    [InlineData(InferenceMode.On, Change.InSet, false)]
-    [InlineData(InferenceMode.On, Change.FixtureInSet, false)]
-    [InlineData(InferenceMode.Off, Change.None, true)]
-    [InlineData(InferenceMode.Off, Change.Assignment, false)]
-    [InlineData(InferenceMode.Off, Change.Item, false)]
-    public async Task Equal_fixtures_share_servers_only_if_both_get_what_OnStartedAsync_did(InferenceMode mode, Change change, bool share)
-    {
-        await using var tests = new TestSeries<Catalog>(() => new Catalog(change), Library.CreateRun(mode, warn: _ => { }));
+        await using var tests = new TestSeries<Catalog>(() => new Catalog(change), Library.CreateRun());
         await using var second = tests.Create(() => new Catalog(change));
 
         var (_, problems) = await tests.TryRunAsync(
@@ -123,19 +98,6 @@ public sealed class DeclarationTests
 
         Assert.Empty(problems);
         Assert.All([tests.Fixture, second], fixture => Assert.Equal(change == Change.None ? 0 : 1, fixture.Count()));
-    }
-
-    [Fact]
-    public async Task Options_that_would_have_no_effect_are_refused()
-    {
-        await using var off = new TestSeries<Library>(() => new() { BaselineAfterStartup = true }, Library.CreateRun(InferenceMode.Off));
-        await using var on = new TestSeries<Library>(() => new WithoutInference(), Library.CreateRun(InferenceMode.On));
-
-        var needsInference = await Assert.ThrowsAsync<InvalidOperationException>(() => off.Fixture.StartAsync());
-        var needsRun = await Assert.ThrowsAsync<InvalidOperationException>(() => on.Fixture.StartAsync());
-
-        Assert.Contains("Replace BaselineAfterStartup", needsInference.Message, StringComparison.Ordinal);
-        Assert.Contains("a setting of the whole run", needsRun.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -151,40 +113,14 @@ public sealed class DeclarationTests
         None,
         Assignment,
         Item,
-        Entry,
-        InSet,
-        FixtureInSet,
-    }
-
-    private static class Flagged
-    {
-        public static bool IsDone { get; set; }
-
-        public static async Task SeedAsync(Library library)
-        {
-            await library.StartAsync();
-            if (!IsDone)
-            {
-                await library.AddAsync("plays");
-                IsDone = true;
-            }
-        }
-    }
-
-    private sealed class WithoutInference : Library
-    {
-        protected override void ConfigureServices(IServiceCollection services) =>
-            services.UseLevel1().Configure<TestOptions>(options => options.Inference = InferenceMode.Off);
     }
 
     private sealed class Catalog : Library
     {
         private readonly Change _change;
-        private readonly Dictionary<string, int> _names = [];
-        private readonly HashSet<object> _set = [];
         private List<int> _ids = [];
 
-        public Catalog(Change change) => (_change, Count) = (change, () => _ids.Count + _names.Count + _set.Count);
+        public Catalog(Change change) => (_change, Count) = (change, () => _ids.Count);
 
         /// <summary>Refers to the fixture, without being changed itself.</summary>
         public Func<int> Count { get; }
@@ -198,15 +134,6 @@ public sealed class DeclarationTests
                     break;
                 case Change.Item:
                     _ids.Add(1);
-                    break;
-                case Change.Entry:
-                    _names["atlas"] = 1;
-                    break;
-                case Change.InSet:
-                    _set.Add(1);
-                    break;
-                case Change.FixtureInSet:
-                    _set.Add(this);
                     break;
             }
 

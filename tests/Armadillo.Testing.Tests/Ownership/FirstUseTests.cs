@@ -4,10 +4,10 @@ using Armadillo.Testing.Tests.Processes;
 using Armadillo.Testing.Tests.TestLifetime;
 using static Armadillo.Testing.Tests.Shells;
 
-namespace Armadillo.Testing.Tests.Level1;
+namespace Armadillo.Testing.Tests.Ownership;
 
-/// <summary>Fixtures that tests reach without asking for them, and fixtures that no test reaches.</summary>
-public sealed class FirstUseTests() : ShellRunTestBase(static services => services.UseLevel1())
+/// <summary>Fixtures that tests start themselves, and fixtures that no test reaches.</summary>
+public sealed class FirstUseTests : ShellRunTestBase
 {
     [Fact]
     public async Task Two_tests_that_use_two_fixtures_in_opposite_order_both_pass()
@@ -18,18 +18,18 @@ public sealed class FirstUseTests() : ShellRunTestBase(static services => servic
 
         var first = RunTestAsync<Orders>([], async () =>
         {
-            _ = database.Topology;
+            await UseAsync(database);
             hasDatabase.SetResult();
             await asksForCache.Task;
             await Workbench.WaitUntilAsync(() => ((ITopologyFixture)cache).NeedsLease, "the other test did not start the cache");
-            _ = cache.Topology;
+            await UseAsync(cache);
         });
         var second = RunTestAsync<Sessions>([], async () =>
         {
             await hasDatabase.Task;
             asksForCache.SetResult();
-            _ = cache.Topology;
-            _ = database.Topology;
+            await UseAsync(cache);
+            await UseAsync(database);
         });
 
         Assert.All(await Task.WhenAll(first, second), Assert.Empty);
@@ -52,7 +52,7 @@ public sealed class FirstUseTests() : ShellRunTestBase(static services => servic
 
             var access = ((ITopologyFixture)database).TestBed!.Access;
             await Workbench.WaitUntilAsync(() => access.IsHeld, "the other test did not get the database");
-            _ = database.Topology;
+            await UseAsync(database);
         });
 
         Assert.Empty(first);
@@ -66,37 +66,25 @@ public sealed class FirstUseTests() : ShellRunTestBase(static services => servic
         var running = new[] { CreateSignal(), CreateSignal() };
 
         var results = await Task.WhenAll(
-            RunTestAsync<Orders>([database], () => UseAsync(0, cache)), RunTestAsync<Sessions>([cache], () => UseAsync(1, database)));
+            RunTestAsync<Orders>([database], () => MeetAsync(0, cache)), RunTestAsync<Sessions>([cache], () => MeetAsync(1, database)));
 
         var error = Assert.Single(results.SelectMany(problems => problems));
         Assert.Contains("Ask for all fixtures in the constructor", error.Message, StringComparison.Ordinal);
 
-        async Task UseAsync(int index, ShellFixture other)
+        async Task MeetAsync(int index, ShellFixture other)
         {
             running[index].SetResult();
             await running[1 - index].Task;
-            _ = other.Topology;
+            await UseAsync(other);
         }
-    }
-
-    [Fact]
-    public async Task The_run_warns_of_a_fixture_that_no_test_could_be_tied_to()
-    {
-        var (untied, tied) = (CreateFixture("untied"), CreateFixture("tied"));
-        _ = (untied.Topology, tied.Topology);
-
-        await RunTestAsync<Orders>([], () => Task.FromResult(tied.Topology));
-        await tied.StopAsync();
-        Assert.Empty(Warnings);
-        await untied.StopAsync();
-
-        Assert.Contains("no test could be tied to it", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task The_end_of_the_run_reports_a_crash_of_a_fixture_that_nobody_disposes()
     {
-        var topology = CreateFixture("forgotten").Topology;
+        var fixture = CreateFixture("forgotten");
+        await fixture.StartAsync();
+        var topology = fixture.Topology;
         await topology["forgotten"].SignalAsync(ProcessSignal.Kill);
         await Workbench.WaitUntilAsync(() => topology.CrashReports.FirstUnaccepted is not null, "the crash was not noticed");
 
@@ -113,12 +101,19 @@ public sealed class FirstUseTests() : ShellRunTestBase(static services => servic
 
         var problems = await RunTestAsync<Orders>([], async () =>
         {
+            await fixture.StartAsync();
             await fixture.Topology["files"].KillAsync();
             await fixture.StopAsync();
         }, test);
 
         Assert.Empty(problems);
         Assert.DoesNotContain("cleaned up", test.Output, StringComparison.Ordinal);
+    }
+
+    private static async Task<Topology> UseAsync(ShellFixture fixture)
+    {
+        await fixture.StartAsync();
+        return fixture.Topology;
     }
 
     private static TaskCompletionSource CreateSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -8,11 +8,7 @@ namespace Armadillo.Testing.Tests.Ownership;
 /// <summary>A shelf that begins with an atlas.</summary>
 internal class Library : ShelfFixture
 {
-    public static AssemblyRun CreateRun(InferenceMode mode, Action<string>? warn = null) =>
-        new(static _ => { }, configure: services => services.Configure<TestOptions>(options => options.Inference = mode))
-        {
-            Warn = warn ?? Assert.Fail,
-        };
+    public static AssemblyRun CreateRun() => new(static _ => { }) { Warn = Assert.Fail };
 
     public Task AddAsync(string book) => Task.Run(() => Shelf.Add(book));
 

@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Tests.Ownership;
 
 public sealed class OnceTests : IAsyncLifetime
 {
-    private TestSeries<Library> Tests { get; } = new(() => new Library(), Library.CreateRun(InferenceMode.Off));
+    private TestSeries<Library> Tests { get; } = new(() => new Library(), Library.CreateRun());
 
     private Library Books => Tests.Fixture;
 

@@ -25,7 +25,7 @@ public sealed class PoolSchedulerTests
     [Fact]
     public void A_class_that_may_await_exceeds_the_pool_only_after_a_stall()
     {
-        var scheduler = new PoolScheduler(maxIdle: null, () => long.MaxValue);
+        var scheduler = new PoolScheduler(maxIdle: int.MaxValue, () => long.MaxValue);
         var first = new PoolSimulation.Member(kind: 0, poolSize: 1);
         Start(scheduler, first);
         first.BeginLease();

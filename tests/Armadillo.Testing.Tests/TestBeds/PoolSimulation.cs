@@ -270,7 +270,7 @@ internal sealed class PoolSimulation
 
         public long LeaseCount { get; private set; }
 
-        public int? PoolSize => poolSize;
+        public int PoolSize => poolSize;
 
         public long RequiredMemory => 1;
 

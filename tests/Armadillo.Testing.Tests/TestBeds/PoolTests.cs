@@ -27,10 +27,10 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(null, 1)]
+    [InlineData(1, 1)]
     [InlineData(2, 2)]
     [InlineData(8, 4)]
-    public async Task A_pool_stays_within_its_size_and_the_running_classes(int? size, int expected)
+    public async Task A_pool_stays_within_its_size_and_the_running_classes(int size, int expected)
     {
         var preparationCount = 0;
         _choices.Size = size;
@@ -46,6 +46,16 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
 
         Assert.Equal(expected, topologies.Count);
         Assert.Equal(expected, preparationCount);
+    }
+
+    [Fact]
+    public async Task A_pool_does_not_grow_if_OnStartedAsync_may_have_written_to_a_static_field()
+    {
+        var (first, second) = (await _classes.BeginAsync<PublishingSleeper>(), await _classes.BeginAsync<PublishingSleeper>());
+
+        Assert.Same(PublishingSleeper.Published, first.Topology);
+        Assert.Same(PublishingSleeper.Published, second.Topology);
+        Assert.Contains("has a writable static field", Assert.Single(_warnings), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -141,9 +151,9 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
-    public async Task Fixtures_that_took_turns_without_the_setting_are_told_its_name()
+    public async Task Fixtures_that_took_turns_in_a_pool_of_one_are_told_the_setting()
     {
-        _choices.Size = null;
+        _choices.Size = 1;
         await _classes.BeginAsync<Sleeper>();
         var testBed = ((ITopologyFixture)await _classes.BeginAsync<Sleeper>()).TestBed!;
         _run.TimeSummary.AddWait("Sleeper", new TimeLoss("of earlier tests", ""), testBed.Order, TimeSpan.FromHours(1));
@@ -194,7 +204,7 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
     {
         public string Root { get; } = Directory.CreateTempSubdirectory("armadillo-pool-").FullName;
 
-        public int? Size { get; set; } = 2;
+        public int Size { get; set; } = 2;
 
         public bool SharesData { get; set; }
 
@@ -227,4 +237,11 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
     }
 
     private sealed class OtherSleeper(Choices choices) : Sleeper(choices);
+
+    private sealed class PublishingSleeper(Choices choices) : Sleeper(choices)
+    {
+        public static Topology? Published { get; private set; }
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Published = Topology);
+    }
 }

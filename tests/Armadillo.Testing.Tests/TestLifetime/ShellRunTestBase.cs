@@ -1,6 +1,5 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Tests.Isolation;
-using Microsoft.Extensions.DependencyInjection;
 using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.TestLifetime;
@@ -10,8 +9,7 @@ public abstract class ShellRunTestBase : IAsyncLifetime
 {
     private readonly List<ShellFixture> _fixtures = [];
 
-    protected ShellRunTestBase(Action<IServiceCollection>? configure = null) =>
-        Run = new AssemblyRun(static _ => { }, configure: configure) { Warn = Warnings.Add };
+    protected ShellRunTestBase() => Run = new AssemblyRun(static _ => { }) { Warn = Warnings.Add };
 
     protected AssemblyRun Run { get; }
 

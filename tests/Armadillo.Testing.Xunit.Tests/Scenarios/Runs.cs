@@ -30,14 +30,3 @@ public sealed class DebuggedTests(DebuggedRun run) : IClassFixture<DebuggedRun>
     [Fact]
     public void Tests_have_no_time_limit() => Assert.Equal(["Passed"], run.GetOutcomes("Debugged."));
 }
-
-public sealed class XunitLevel1Run()
-    : Level1Run("Armadillo.Testing.Xunit.ScopedScenarios", "xUnit.ParallelizeTestCollections=true", "xUnit.MaxParallelThreads=4");
-
-public sealed class Level1Tests(XunitLevel1Run run) : Level1ScenarioTests(run), IClassFixture<XunitLevel1Run>
-{
-    private readonly XunitLevel1Run _run = run;
-
-    [Fact]
-    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "SetUpOf", testCount: 36);
-}

@@ -41,13 +41,3 @@ public sealed class DebuggedTests(DebuggedRun run) : IClassFixture<DebuggedRun>
     [Fact]
     public void Tests_have_no_time_limit() => Assert.Equal(["Passed"], run.GetOutcomes("Debugged."));
 }
-
-public sealed class Xunit3Level1Run() : Level1Run("Armadillo.Testing.XunitV3.ScopedScenarios");
-
-public sealed class Level1Tests(Xunit3Level1Run run) : Level1ScenarioTests(run), IClassFixture<Xunit3Level1Run>
-{
-    private readonly Xunit3Level1Run _run = run;
-
-    [Fact]
-    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "SetUpOf", testCount: 36);
-}

@@ -1,23 +1,25 @@
 namespace Armadillo.Testing.Scenarios.SetUps.Group;
 
-/// <summary>The namespace has a set-up too, on a fixture that other classes use. Its classes know only a stored address.</summary>
+/// <summary>The namespace has a set-up too. Its classes know only a stored address.</summary>
 [SetUpFixture]
 [FixtureLifeCycle(LifeCycle.SingleInstance)]
 public sealed class GroupSetUp
 {
+    private static readonly ShelfFixture _fixture = new();
+
     public static Shelf Shelf { get; private set; } = null!;
 
     [OneTimeSetUp]
     public static async Task StartAsync()
     {
-        await Everywhere.Fixture.StartAsync();
-        Shelf = Everywhere.Fixture.Shelf;
+        await _fixture.StartAsync();
+        Shelf = _fixture.Shelf;
         Shelf.Add("of-the-group");
     }
 }
 
 [Parallelizable]
-public abstract class SetUpOfGroup : OneTimeMethods
+public abstract class SetUpOfGroup<TClass> : OneTimeMethods
 {
     protected override Shelf Shelf => GroupSetUp.Shelf;
 
@@ -36,9 +38,9 @@ public sealed class SetUpOfDisposable : IDisposable
     public void Dispose() => _shelf.Remove("atlas");
 }
 
-public sealed class SetUpOfGroup1 : SetUpOfGroup;
-public sealed class SetUpOfGroup2 : SetUpOfGroup;
-public sealed class SetUpOfGroup3 : SetUpOfGroup;
-public sealed class SetUpOfGroup4 : SetUpOfGroup;
-public sealed class SetUpOfGroup5 : SetUpOfGroup;
-public sealed class SetUpOfGroup6 : SetUpOfGroup;
+public sealed class SetUpOfGroup1 : SetUpOfGroup<SetUpOfGroup1>;
+public sealed class SetUpOfGroup2 : SetUpOfGroup<SetUpOfGroup2>;
+public sealed class SetUpOfGroup3 : SetUpOfGroup<SetUpOfGroup3>;
+public sealed class SetUpOfGroup4 : SetUpOfGroup<SetUpOfGroup4>;
+public sealed class SetUpOfGroup5 : SetUpOfGroup<SetUpOfGroup5>;
+public sealed class SetUpOfGroup6 : SetUpOfGroup<SetUpOfGroup6>;

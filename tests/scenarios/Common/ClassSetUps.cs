@@ -89,11 +89,6 @@ public abstract class SetUpTests
     }
 }
 
-public static class Everywhere
-{
-    public static ShelfFixture Fixture { get; } = new();
-}
-
 #if NUNIT
 [FixtureLifeCycle(LifeCycle.SingleInstance)]
 public abstract class OneTimeMethods : SetUpTests
@@ -113,17 +108,17 @@ public sealed class EqualShelf : ShelfFixture;
 
 /// <summary>Each class has its own fixture, and equal fixtures share a server.</summary>
 [Parallelizable]
-public abstract class SetUpOfEqual(EqualShelf fixture) : OneTimeMethods
+public abstract class SetUpOfEqual<TClass>(EqualShelf fixture) : OneTimeMethods
 {
     protected override Shelf Shelf => fixture.Shelf;
 }
 
-[TopologyTests] public sealed class SetUpOfEqual1(EqualShelf fixture) : SetUpOfEqual(fixture);
-[TopologyTests] public sealed class SetUpOfEqual2(EqualShelf fixture) : SetUpOfEqual(fixture);
-[TopologyTests] public sealed class SetUpOfEqual3(EqualShelf fixture) : SetUpOfEqual(fixture);
-[TopologyTests] public sealed class SetUpOfEqual4(EqualShelf fixture) : SetUpOfEqual(fixture);
-[TopologyTests] public sealed class SetUpOfEqual5(EqualShelf fixture) : SetUpOfEqual(fixture);
-[TopologyTests] public sealed class SetUpOfEqual6(EqualShelf fixture) : SetUpOfEqual(fixture);
+[TopologyTests] public sealed class SetUpOfEqual1(EqualShelf fixture) : SetUpOfEqual<SetUpOfEqual1>(fixture);
+[TopologyTests] public sealed class SetUpOfEqual2(EqualShelf fixture) : SetUpOfEqual<SetUpOfEqual2>(fixture);
+[TopologyTests] public sealed class SetUpOfEqual3(EqualShelf fixture) : SetUpOfEqual<SetUpOfEqual3>(fixture);
+[TopologyTests] public sealed class SetUpOfEqual4(EqualShelf fixture) : SetUpOfEqual<SetUpOfEqual4>(fixture);
+[TopologyTests] public sealed class SetUpOfEqual5(EqualShelf fixture) : SetUpOfEqual<SetUpOfEqual5>(fixture);
+[TopologyTests] public sealed class SetUpOfEqual6(EqualShelf fixture) : SetUpOfEqual<SetUpOfEqual6>(fixture);
 #else
 public abstract class ClassFixture : IDisposable
 {

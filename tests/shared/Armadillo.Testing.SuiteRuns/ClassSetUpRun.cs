@@ -7,7 +7,7 @@ public sealed class ClassSetUpRun(string project, int seed, params IReadOnlyList
 {
     public override TestPlatform Platform => TestPlatform.VSTest with { Settings = [.. TestPlatform.VSTest.Settings, .. settings] };
 
-    protected override string Filter => "FullyQualifiedName~.SetUps.&FullyQualifiedName!~.Level1.";
+    protected override string Filter => "FullyQualifiedName~.SetUps.";
 
     protected override IReadOnlyDictionary<string, string> Variables { get; } =
         new Dictionary<string, string> { ["SCENARIO_SEED"] = seed.ToString(CultureInfo.InvariantCulture) };

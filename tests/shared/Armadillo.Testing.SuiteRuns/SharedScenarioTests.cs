@@ -225,7 +225,7 @@ public abstract class SharedScenarioTests(SuiteRun run)
         Assert.Empty(SuiteRun.GetCommandLines(run.Root));
     }
 
-    internal static void CheckRoute(SuiteRun run, string route)
+    private static void CheckRoute(SuiteRun run, string route)
     {
         var results = run.GetResults($"{route}.").ToList();
         Assert.True(

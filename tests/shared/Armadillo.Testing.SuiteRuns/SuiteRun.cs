@@ -4,7 +4,7 @@ namespace Armadillo.Testing.SuiteRuns;
 public abstract class SuiteRun(string project, params IReadOnlyList<string> arguments) : IAsyncLifetime
 {
     /// <summary>Leaves out the scenarios that have a run of their own.</summary>
-    protected const string MainScenarios = "FullyQualifiedName!~Debugged&FullyQualifiedName!~.Pools.&FullyQualifiedName!~.Level1.";
+    protected const string MainScenarios = "FullyQualifiedName!~Debugged&FullyQualifiedName!~.Pools.&FullyQualifiedName!~.Habits.";
 
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(5);
 

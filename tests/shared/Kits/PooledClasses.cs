@@ -11,7 +11,7 @@ internal sealed class PooledClasses(AssemblyRun? run = null) : IAsyncDisposable
     private readonly AssemblyRun _run = run ?? new AssemblyRun(static _ => { });
     private readonly ConcurrentDictionary<ITopologyFixture, ClassScope> _scopes = [];
 
-    public static void UsePool(IServiceCollection services, int? size) => services.Configure<TestOptions>(options =>
+    public static void UsePool(IServiceCollection services, int size) => services.Configure<TestOptions>(options =>
     {
         options.PoolSize = size;
         options.ReservedMemoryPerInstance = 0;

@@ -128,10 +128,10 @@ unmount_memory_directory() {
   [ -z "$memory_directory" ] || { umount --lazy "$memory_directory" && rmdir "$memory_directory"; }
 }
 
-# The last three releases without a tag, and the newest tag before this commit.
+# The release without a tag, and the newest tag before this commit.
 test_releases() {
   local release
-  for release in 4cc2b9e7 51d3cbcf d307605a $(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2>/dev/null); do
+  for release in 0ded86f4 $(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2>/dev/null); do
     say "Testing the examples and samples of $release"
     scripts/test-release.sh "${runner_options[@]}" "$release" "$TESTED_PACKAGES" | tee "$results/output" | sed -uE "/$counts/d"
     add_counts $? "artifacts/releases/$release/flaky.txt"

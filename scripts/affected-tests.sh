@@ -53,7 +53,7 @@ is_affected() {
       # The tests of the documentation are in this project.
       *.md) [ "$1" != tests/Armadillo.Testing.Documentation.Tests ] || return 0 ;;
       # These reach the projects through Directory.Build.targets.
-      */Directory.Build.* | */buildTransitive/* | src/*.Analyzers/* | tests/shared/TestSupport/* | tests/shared/Level1*) return 0 ;;
+      */Directory.Build.* | */buildTransitive/* | src/*.Analyzers/* | tests/shared/TestSupport/*) return 0 ;;
       src/*/* | tests/*/* | samples/*/* | benchmarks/*/* | emulator/*/*) ;;
       *) return 0 ;;
     esac

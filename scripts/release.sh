@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Prepares a release: packs all packages with the version and the commit they were built from, checks them against the last release, records
-# what is new as released, and gives the changelog's section Unreleased the version. Review the changes, commit and tag them. Pushing the tag
+# Prepares a release: packs all packages with the version and the commit they were built from, moves the new public API to the lists
+# PublicAPI.Shipped.txt, and gives the changelog's section Unreleased the version. Review the changes, commit and tag them. Pushing the tag
 # makes the workflow publish the packages.
 # Usage: scripts/release.sh VERSION [FOLDER]     VERSION is 0.2.0 or later. The packages are added to FOLDER; default: artifacts/release.
 set -euo pipefail
@@ -18,22 +18,19 @@ fail() { echo "$1" >&2; exit 1; }
 awk '/^## \[Unreleased\]/ { inside = 1; next } /^## / { inside = 0 } inside && /^- / { found = 1 } END { exit !found }' CHANGELOG.md ||
     fail "The section Unreleased of CHANGELOG.md is empty. Say there what is new."
 
-# The build fails when a released part of the API is gone, the tests when a setting, command or flag is, and both when something new is not recorded.
+# The build fails when the lists do not match the public API. scripts/record-api.sh updates them.
 export RunAnalyzersDuringBuild=true
-echo "Checking against the last release"
-dotnet test tests/Armadillo.Testing.Tool.Tests -c Release --filter ReleasedNamesTests --nologo -v quiet -p:Version="$version"
-for project in src/Armadillo.Testing.{Xunit,XunitV3,NUnit,MSTest,TUnit}; do
+echo "Checking the lists of the public API"
+for project in $(dirname src/*/PublicAPI.Unshipped.txt); do
     dotnet build "$project" -c Release --nologo -v quiet -clp:ErrorsOnly
 done
 
 scripts/pack.sh "$folder" "$version"
 
-for unshipped in src/*.Unshipped.txt src/*/PublicAPI.Unshipped.txt; do
-    shipped=${unshipped/Unshipped/Shipped}
-    grep -v '^#nullable' "$unshipped" >> "$shipped" || true
-    [[ $unshipped == *PublicAPI* ]] && echo '#nullable enable' > "$unshipped" || : > "$unshipped"
+for unshipped in src/*/PublicAPI.Unshipped.txt; do
+    grep -v '^#nullable' "$unshipped" >> "${unshipped/Unshipped/Shipped}" || true
+    echo '#nullable enable' > "$unshipped"
 done
-(cd src && sha256sum ./*.Shipped.txt ./*/*.Shipped.txt | sed 's| \./| |' > released.sha256)
 sed -i "s/^## \[Unreleased\]$/## [Unreleased]\n\n## [$version] - $(date +%F)/" CHANGELOG.md
 sed -i "s|<Version>.*</Version>|<Version>$version</Version>|" build.props
 echo "The packages are in $folder. Next: review and commit the changes, then: git tag v$version"

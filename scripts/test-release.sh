@@ -27,6 +27,7 @@ main() {
   [ -n "${CONTAINER_TESTS:-}" ] || begin_engine "$results/release/samples"
   cd "$results/release"
   use_packages
+  leave_out_examples
   select_projects
   echo "Building the examples and samples of $commit on the packages $version"
   build
@@ -50,6 +51,20 @@ use_packages() {
     > emulator/InRepository.targets
   find samples tests -name '*.csproj' -exec \
     sed -i -E "s|<ProjectReference Include=\"[^\"]*/src/[^/\"]+/([^/\"]+)\.csproj\"|<PackageReference Include=\"\1\" $exact|" {} +
+}
+
+# These do not compile, because they use what the changelog has removed since.
+leave_out_examples() {
+  [[ $(git -C "$checkout" rev-parse "$commit^{commit}") == 0ded86f4* ]] || return 0
+  local file reason
+  while read -r file reason; do
+    rm "$file"
+    echo "Left out: $file, because $reason."
+  done <<'END'
+tests/Armadillo.Testing.Examples.NUnit.Tests/Postgres/WithNUnit.cs  it calls Migration.FromFile instead of SqlMigration.FromFile
+tests/Armadillo.Testing.Examples.Tests/Postgres/DataSource.cs       it calls Migration.FromSql instead of SqlMigration.FromSql
+tests/Armadillo.Testing.Examples.Tests/Postgres/NamedDatabases.cs   it calls Migration.FromFile instead of SqlMigration.FromFile
+END
 }
 
 # A sample that is a program runs through the tests that refer to it, which are in another sample or in tests/NAME.Tests.

@@ -77,7 +77,7 @@ jobs:
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72
       - uses: actions/checkout@v7
         with:
-          # The checks of line width and released API compare with earlier commits, and --matrix builds earlier releases.
+          # The check of line width compares with an earlier commit, and --matrix builds the examples of releases.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-dotnet@v6

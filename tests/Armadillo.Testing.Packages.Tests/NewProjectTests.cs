@@ -43,25 +43,28 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
 
         var output = await projects[$"With_{framework}"].CheckAsync("env", WithoutDebugApi, "dotnet", command, "--no-build");
 
-        // ArangoDB has a second test, with a failure point.
-        AssertPassed(NewProjects.TemplateServers.Count + 1, output);
+        // ArangoDB has a second test, with a failure point, and the README's. The project for xUnit v2 also has OwnRegistrationTests.
+        AssertPassed(NewProjects.TemplateServers.Count + (framework == "xunit" ? 4 : 2), output);
     }
 
     [Theory]
     [InlineData("With_xunit3")]
     [InlineData("With_nunit")]
     [InlineData("With_mstest")]
-    [MatrixData("Oldest_mstest")]
-    [Needs("redis-server")]
-    public async Task A_test_of_the_template_passes_with_every_other_framework(string project) =>
-        AssertPassed(1, await RunTestsAsync(project, "--filter", "SessionTests"));
+    public async Task The_first_test_of_the_README_passes_with_every_other_framework(string project) =>
+        AssertPassed(1, await RunTestsAsync(project, "--filter", "ConflictTests"));
 
-    [Theory]
-    [InlineData("With_tunit")]
-    [MatrixData("Oldest_tunit")]
+    [Fact]
+    public async Task So_it_does_with_TUnit() => AssertPassed(1, await RunTUnitAsync("With_tunit", "ConflictTests"));
+
+    [Fact]
+    [MatrixOnly(nameof(The_first_test_of_the_README_passes_with_every_other_framework))]
     [Needs("redis-server")]
-    public async Task So_it_does_with_TUnit(string project) =>
-        AssertPassed(1, await projects[project].CheckAsync("dotnet", GetAssembly(project), "--treenode-filter", "/*/*/SessionTests/*"));
+    public async Task A_test_of_the_template_passes_with_the_oldest_MSTest_and_TUnit()
+    {
+        AssertPassed(1, await RunTestsAsync("Oldest_mstest", "--filter", "SessionTests"));
+        AssertPassed(1, await RunTUnitAsync("Oldest_tunit", "SessionTests"));
+    }
 
     [Fact]
     public async Task A_project_of_the_template_accepts_any_local_pack()
@@ -129,23 +132,34 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     }
 
     [Fact]
-    public async Task At_level_1_the_build_asks_for_a_missing_assembly_attribute()
+    public async Task A_project_whose_attribute_is_not_compiled_fails_to_build_unless_it_opts_out()
     {
         var project = await installation.CreateProjectAsync("WithoutAttribute", "--server", "program");
-        await File.WriteAllTextAsync(
-            Path.Combine(project.Directory, "PageTests.cs"), """class Server() : Armadillo.Testing.ServerFixture("sleep", "1");""");
+        var file = Path.Combine(project.Directory, "Assembly.cs");
+        await File.WriteAllTextAsync(file, "#if NEVER\n[assembly: ArmadilloTestFramework]\n#endif");
 
-        var output = await project.CheckAsync("dotnet", "build", "-p:ArmadilloDefaults=1", "-p:NuGetAudit=false");
+        var output = await project.CheckAsync("sh", "-c", "! dotnet build -p:NuGetAudit=false");
+        File.Delete(file);
+        await project.CheckAsync("dotnet", "build", "--no-restore", "-p:ArmadilloCheckAssemblyLine=false");
 
         Assert.Contains("ARMADILLO001: Add the assembly attribute [assembly: ArmadilloTestFramework]", output, StringComparison.Ordinal);
+        var assembly = await File.ReadAllTextAsync(Path.Combine(project.Directory, GetAssembly("WithoutAttribute")));
+        Assert.DoesNotContain("ArmadilloTestFrameworkAttribute", assembly, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task An_unknown_level_fails_the_build()
+    [Theory]
+    [InlineData("With_xunit", "", ".FailurePoints", ".Redis", ".RequestFailures")]
+    [InlineData("Removed", "", ".ArangoDb", ".FailurePoints")]
+    [InlineData("OwnImport", "", ".FailurePoints", ".Postgres")]
+    [InlineData("AllExcluded")]
+    public async Task A_project_imports_the_namespaces_of_its_packages_except_for_ambiguous_and_removed_ones(
+        string project, params string[] expected)
     {
-        var output = await projects["Fixtures"].CheckAsync("sh", "-c", "! dotnet build --no-restore -p:ArmadilloDefaults=latest");
+        var file = Path.Combine(projects[project].Directory, "obj", "Debug", "net10.0", $"{project}.GlobalUsings.g.cs");
 
-        Assert.Contains("ARMADILLO006: ArmadilloDefaults is 'latest'", output, StringComparison.Ordinal);
+        var imports = Regex.Matches(await File.ReadAllTextAsync(file), @"Armadillo\.Testing(.*);").Select(match => match.Groups[1].Value);
+
+        Assert.Equal(expected, imports);
     }
 
     [Fact]
@@ -207,4 +221,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     /// <summary>Names the assembly, because with the project, MSBuild would take longer than the tests.</summary>
     private Task<string> RunTestsAsync(string project, params string[] options) =>
         projects[project].CheckAsync("dotnet", ["test", GetAssembly(project), .. options]);
+
+    private Task<string> RunTUnitAsync(string project, string testClass) =>
+        projects[project].CheckAsync("dotnet", GetAssembly(project), "--treenode-filter", $"/*/*/{testClass}/*");
 }

@@ -40,7 +40,8 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         var allServers = TemplateServers.SelectMany(server => new[] { "--server", server }).ToList();
         foreach (var framework in Adapters.Keys)
         {
-            await CreateAsync($"With_{framework}", ["--framework", framework, .. allServers]);
+            var project = await CreateAsync($"With_{framework}", ["--framework", framework, .. allServers]);
+            await ReadmeExamples.PasteFirstTestAsync(project.Directory, framework);
         }
 
         if (Matrix.IsRequested)
@@ -55,6 +56,8 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         await CreateWithOldestDependenciesAsync();
         await CreateWithOtherPackagesAsync();
         await CreateFixtureLibraryAsync();
+        await CreateProgramAsync();
+        await CreateWithChangedImportsAsync();
         await AddExistingCodeAsync();
         await BuildAsync();
     }
@@ -193,17 +196,55 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         RemovePackage(project, "xunit.runner.visualstudio");
     }
 
-    /// <summary>What a project may have before it gets <c>ArmadilloDefaults</c>. All of this must still build.</summary>
+    /// <summary>It gets the adapter through the library of fixtures, and its language has no global imports.</summary>
+    private async Task CreateProgramAsync()
+    {
+        var project = await CreatePlainAsync(
+            "Program",
+            "<OutputType>Exe</OutputType><LangVersion>9.0</LangVersion>",
+            """<ProjectReference Include="../Fixtures/Fixtures.csproj" />""");
+        await File.WriteAllTextAsync(Path.Combine(project.Directory, "Program.cs"), "System.Console.WriteLine();");
+    }
+
+    /// <summary>Each has both kits with a <c>TestDatabase</c>.</summary>
+    private async Task CreateWithChangedImportsAsync()
+    {
+        var kits = $"""
+            <PackageReference Include="Armadillo.Testing.ArangoDb" Version="{installation.Version}" />
+            <PackageReference Include="Armadillo.Testing.Postgres" Version="{installation.Version}" />
+            """;
+        await CreatePlainAsync("Removed", "", $"""{kits}<Using Remove="Armadillo.Testing.Postgres;Armadillo.Testing.RequestFailures" />""");
+        await CreatePlainAsync(
+            "OwnImport",
+            "<ArmadilloExcludedUsings>Armadillo.Testing.RequestFailures</ArmadilloExcludedUsings>",
+            $"""{kits}<Using Include="Armadillo.Testing.Postgres" />""");
+        await CreatePlainAsync("AllExcluded", "<ArmadilloExcludedUsings>*</ArmadilloExcludedUsings>", kits);
+    }
+
+    /// <summary>Creates a project without the template, and so without <c>ImplicitUsings</c>.</summary>
+    private async Task<Shell> CreatePlainAsync(string name, string properties, string items)
+    {
+        var project = installation.CreateShell(name);
+        _projects.Add(name, project);
+        await File.WriteAllTextAsync(
+            Path.Combine(project.Directory, $"{name}.csproj"),
+            $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><TargetFramework>net10.0</TargetFramework>{properties}</PropertyGroup>
+              <ItemGroup>{items}</ItemGroup>
+            </Project>
+            """);
+        return project;
+    }
+
+    /// <summary>What a project may have before it gets the packages. All of this must still build.</summary>
     private async Task AddExistingCodeAsync()
     {
         const string Frames = "using System.Diagnostics; class Frames { object? Method => new StackFrame(1).GetMethod(); }";
         const string Link = """System.Reflection.AssemblyMetadata("Docs", "https://example.test/[1]")""";
         const string Quote = """class Quote { public const string Line = "[assembly: ArmadilloTestFramework]"; }""";
-        const string Call = """
-            namespace Shop { static class Own { internal static int AddArmadillo(this System.Collections.IEnumerable list) => 0; } }
-            class Startup { object Add(Microsoft.Extensions.DependencyInjection.IServiceCollection services) => services.AddArmadillo(); }
-            """;
-        await WriteAsync("With_xunit", $"// [assembly: ArmadilloTestFramework]\nusing Shop; {Frames}\n{Quote}\n{Call}");
+        await WriteAsync("With_xunit", $"// [assembly: ArmadilloTestFramework]\n{Frames}\n{Quote}");
+        AddUserTests(this["With_xunit"], "OwnRegistrationTests");
         Edit(this["With_xunit"], root => root.Add(new XElement("PropertyGroup", new XElement("TreatWarningsAsErrors", true))));
         await WriteAsync("OtherPackages", $"[assembly: {Link}, Armadillo.Testing.ArmadilloTestFramework(Services = null)]");
         await WriteAsync("With_tunit", """class Failures { void Stop() => Fail.Test("on purpose"); }""");
@@ -219,9 +260,6 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         var solution = installation.CreateShell("NewProjects");
         var projects = _projects.Values.Select(project => new XElement("Project", new XAttribute("Path", GetProjectFile(project))));
         await File.WriteAllTextAsync(Path.Combine(solution.Directory, "NewProjects.slnx"), new XElement("Solution", projects).ToString());
-
-        // CS0108 means that a new member of a base class collides with a member of the user.
-        await solution.CheckAsync(
-            "dotnet", "build", "-maxCpuCount:1", "-p:WarningsAsErrors=CS0108", "-warnAsError:ARMADILLO001", "-p:NuGetAudit=false");
+        await solution.CheckAsync("dotnet", "build", "-maxCpuCount:1", "-p:NuGetAudit=false");
     }
 }

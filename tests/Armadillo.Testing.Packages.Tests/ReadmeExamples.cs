@@ -8,8 +8,7 @@ internal static partial class ReadmeExamples
 {
     public static async Task PasteAsync(string directory, bool isNUnit)
     {
-        var readme = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "README.md"));
-        var blocks = readme.Split("```csharp").Skip(1).Select(text => text.Split("```")[0]).ToList();
+        var blocks = await ReadBlocksAsync();
         var otherFixtures = blocks.First(block => block.Contains("<AgencyFixture>", StringComparison.Ordinal));
         var postgres = blocks.First(block => block.Contains(": PostgresFixture(", StringComparison.Ordinal));
 
@@ -28,9 +27,34 @@ internal static partial class ReadmeExamples
 
     /// <summary>Moves each fixture into the constructor, as the README says. The assertions stay those of <c>xunit.assert</c>.</summary>
     public static string ToNUnit(string code) => "using Assert = Xunit.Assert;\n"
-        + TestClass().Replace(code, ToNUnitClass).Replace("[Fact]", "[NUnit.Framework.Test]", StringComparison.Ordinal);
+        + TestClass().Replace(code, testClass => Declare(testClass, "[TopologyTests] public sealed"))
+            .Replace("[Fact]", "[NUnit.Framework.Test]", StringComparison.Ordinal);
 
-    private static string ToNUnitClass(Match testClass)
+    /// <summary>Pastes the first test, with the attributes and the assertion of a framework of the template.</summary>
+    public static async Task PasteFirstTestAsync(string directory, string framework)
+    {
+        var code = (await ReadBlocksAsync())[0];
+        code = framework switch
+        {
+            "nunit" => Convert("[TopologyTests] public sealed", "[Test]")
+                .Replace("await Assert.ThrowsAsync", "Assert.ThrowsAsync", StringComparison.Ordinal),
+            "mstest" => Convert("[TopologyTests] public sealed partial", "[TestMethod]"),
+            "tunit" => Convert("public sealed", "[Test]"),
+            _ => code,
+        };
+        await File.WriteAllTextAsync(Path.Combine(directory, "ConflictTests.cs"), code);
+
+        string Convert(string modifiers, string test) =>
+            TestClass().Replace(code, testClass => Declare(testClass, modifiers)).Replace("[Fact]", test, StringComparison.Ordinal);
+    }
+
+    private static async Task<List<string>> ReadBlocksAsync()
+    {
+        var readme = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "README.md"));
+        return [.. readme.Split("```csharp").Skip(1).Select(text => text.Split("```")[0])];
+    }
+
+    private static string Declare(Match testClass, string modifiers)
     {
         var fixture = testClass.Groups["fixture"].Value;
         var parameters = testClass.Groups["parameters"].Value;
@@ -39,7 +63,7 @@ internal static partial class ReadmeExamples
             parameters = $"{fixture} fixture, {parameters}";
         }
 
-        return $"[TopologyTests] public sealed class {testClass.Groups["name"].Value}({parameters})";
+        return $"{modifiers} class {testClass.Groups["name"].Value}({parameters})";
     }
 
     [GeneratedRegex(@"public sealed class (?<name>\w+)\((?<parameters>.*)\) : IClassFixture<(?<fixture>\w+)>")]

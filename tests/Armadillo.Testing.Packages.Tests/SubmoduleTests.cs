@@ -7,7 +7,6 @@ namespace Armadillo.Testing.Packages.Tests;
 public sealed class SubmoduleTests(Installation installation)
 {
     private const string Imports = """
-          <PropertyGroup><ArmadilloDefaults>2</ArmadilloDefaults></PropertyGroup>
           <Import Project="../armadillo/src/InRepository.targets" />
           <Import Project="../armadillo/emulator/InRepository.targets" />
         </Project>

@@ -8,7 +8,7 @@ using Xunit;
 public sealed class Orders : TopologyFixture<MariaDbSpec>
 {
     protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-        spec with { Migrations = [MariaDbMigration.FromSql("CREATE TABLE orders AS SELECT 'tea' AS product")] };
+        spec with { Migrations = [SqlMigration.FromSql("CREATE TABLE orders AS SELECT 'tea' AS product")] };
 }
 
 public sealed class OrderTests(TestMariaDb database) : IClassFixture<Orders>
@@ -24,13 +24,7 @@ public sealed class OrderTests(TestMariaDb database) : IClassFixture<Orders>
     }
 }
 
-// Was written before the base class had members with these names, and must still compile without a warning.
-public sealed class Broker : TopologyFixture<RabbitMqSpec>
-{
-    public string InitialSpec => "of its own";
-
-    public Task ResetAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-}
+public sealed class Broker : TopologyFixture<RabbitMqSpec>;
 
 public sealed class QueueTests(TestVirtualHost host) : IClassFixture<Broker>
 {

@@ -8,7 +8,7 @@ using Xunit;
 public sealed class Orders : TopologyFixture<MariaDbSpec>
 {
     protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-        spec with { Migrations = [MariaDbMigration.FromSql("CREATE TABLE orders AS SELECT 'tea' AS product")] };
+        spec with { Migrations = [SqlMigration.FromSql("CREATE TABLE orders AS SELECT 'tea' AS product")] };
 }
 
 public sealed class OrderTests(TestMariaDb database) : IClassFixture<Orders>

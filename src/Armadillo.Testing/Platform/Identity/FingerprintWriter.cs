@@ -23,15 +23,9 @@ internal sealed class FingerprintWriter
     /// <param name="name">Name of the value in messages.</param>
     /// <param name="value">The value.</param>
     /// <param name="isSpec">Whether the types of collections and the order of keys mean nothing, except in what code has captured.</param>
-    /// <param name="container">An object that is not taken apart; null for none.</param>
-    public static IReadOnlyList<FingerprintPart> Write(string name, object? value, bool isSpec, object? container = null)
+    public static IReadOnlyList<FingerprintPart> Write(string name, object? value, bool isSpec)
     {
         var writer = new FingerprintWriter();
-        if (container is not null)
-        {
-            writer._ancestors.Add(container);
-        }
-
         try
         {
             writer.Add(name, value, isSpec);
@@ -43,8 +37,6 @@ internal sealed class FingerprintWriter
             return [new FingerprintPart(name, $"an object that cannot be read completely ({e.Message})", new object()) { IsOpaque = true }];
         }
     }
-
-    public static string DescribeAncestor(int depth) => string.Create(CultureInfo.InvariantCulture, $"ancestor {depth}");
 
     private static IEnumerable<FieldInfo> FindFields(Type type)
     {
@@ -93,7 +85,7 @@ internal sealed class FingerprintWriter
         }
         else if (_ancestors.FindIndex(ancestor => ReferenceEquals(ancestor, value)) is >= 0 and var depth)
         {
-            _parts.Add(new FingerprintPart(path, DescribeAncestor(depth), null));
+            _parts.Add(new FingerprintPart(path, string.Create(CultureInfo.InvariantCulture, $"ancestor {depth}"), null));
         }
         else
         {

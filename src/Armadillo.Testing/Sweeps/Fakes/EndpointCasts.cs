@@ -1,5 +1,4 @@
 using System.Reflection;
-using Armadillo.Testing.CompiledCode;
 
 namespace Armadillo.Testing.Sweeps;
 

@@ -1,8 +1,6 @@
 using System.Reflection;
-using System.Reflection.Emit;
-using System.Runtime.CompilerServices;
 
-namespace Armadillo.Testing.CompiledCode;
+namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Follows calls through the user's own assemblies. It is not thread-safe.</summary>
 internal sealed class CallGraph
@@ -38,8 +36,7 @@ internal sealed class CallGraph
     }
 
     /// <summary>Returns the instructions of a method, and of all methods of the user that it can call.</summary>
-    public IEnumerable<IlInstruction> ReadWithCallees(MethodBase method) =>
-        Follow([method], instruction => instruction.Member is MethodBase callee ? [callee] : []).SelectMany(Read);
+    public IEnumerable<IlInstruction> ReadWithCallees(MethodBase method) => FindReachable(method).SelectMany(Read);
 
     /// <summary>A build copies the symbols of projects to its output, but not those of packages.</summary>
     private static bool IsUserAssembly(Assembly assembly)
@@ -54,13 +51,14 @@ internal sealed class CallGraph
             || Array.Exists(assembly.GetReferencedAssemblies(), reference => reference.Name == _libraryName);
     }
 
-    private List<MethodBase> Follow(IEnumerable<MethodBase> starts, Func<IlInstruction, IEnumerable<MethodBase>> findCallees)
+    private List<MethodBase> FindReachable(MethodBase start)
     {
-        var seen = new HashSet<MethodBase>();
-        var found = starts.Where(IsUserCode).Where(seen.Add).ToList();
+        HashSet<MethodBase> seen = [start];
+        List<MethodBase> found = [start];
         for (var index = 0; index < found.Count && found.Count < MaxMethods; index++)
         {
-            found.AddRange(Read(found[index]).SelectMany(findCallees).Where(IsUserCode).Where(seen.Add));
+            var callees = Read(found[index]).Select(instruction => instruction.Member).OfType<MethodBase>();
+            found.AddRange(callees.Where(IsUserCode).Where(seen.Add));
         }
 
         return found;

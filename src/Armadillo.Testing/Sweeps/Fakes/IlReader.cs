@@ -1,11 +1,8 @@
 using System.Reflection;
 using System.Reflection.Emit;
-using System.Reflection.Metadata;
-using System.Reflection.Metadata.Ecma335;
-using System.Reflection.PortableExecutable;
 using System.Runtime.CompilerServices;
 
-namespace Armadillo.Testing.CompiledCode;
+namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Decodes the body of a method (ECMA-335, partition III).</summary>
 internal static class IlReader
@@ -16,10 +13,7 @@ internal static class IlReader
         typeof(OpCodes).GetFields().Select(field => field.GetValue(null)).OfType<OpCode>().ToDictionary(code => code.Value);
 
     /// <summary>Returns the instructions of a method, or of its state machine if it has one; none when it cannot be loaded.</summary>
-    public static IlInstruction[] Read(MethodBase method) => TryLoad(() => DecodeWithoutProbes(FindCompiled(method))) ?? [];
-
-    /// <summary>Returns the method that has the instructions of another, and appears on the stack in its place.</summary>
-    public static MethodBase FindCompiled(MethodBase method) => FindStateMachine(method) ?? method;
+    public static IlInstruction[] Read(MethodBase method) => TryLoad(() => Decode(FindStateMachine(method) ?? method)) ?? [];
 
     /// <summary>Returns null for metadata that cannot be loaded. Code that never runs may refer to an assembly that is missing.</summary>
     public static T? TryLoad<T>(Func<T> load)
@@ -49,49 +43,28 @@ internal static class IlReader
 
     private static Type[] GetTypeArguments(MethodBase method) => method.IsGenericMethod ? method.GetGenericArguments() : [];
 
-    private static IlInstruction[] DecodeWithoutProbes(MethodBase method)
+    private static IlInstruction[] Decode(MethodBase method)
     {
-        // Under a profiler, stack frames still have the offsets of the file.
-        var body = Decode(method, method.GetMethodBody()?.GetILAsByteArray() ?? []);
-        return CoverageProbes.AreInMemory(body) ? Decode(method, ReadFromFile(method)) : CoverageProbes.Remove(body);
-    }
-
-    private static byte[] ReadFromFile(MethodBase method)
-    {
-        using var stream = File.OpenRead(method.Module.FullyQualifiedName);
-        using var file = new PEReader(stream);
-        var definition = file.GetMetadataReader().GetMethodDefinition(MetadataTokens.MethodDefinitionHandle(method.MetadataToken));
-        return file.GetMethodBody(definition.RelativeVirtualAddress).GetILBytes() ?? [];
-    }
-
-    private static IlInstruction[] Decode(MethodBase method, byte[] bytes)
-    {
-        using var body = new MemoryStream(bytes);
+        using var body = new MemoryStream(method.GetMethodBody()?.GetILAsByteArray() ?? []);
         using var reader = new BinaryReader(body);
-        var indexByOffset = new Dictionary<int, int>();
         var instructions = new List<IlInstruction>();
         while (body.Position < body.Length)
         {
-            var start = (int)body.Position;
-            indexByOffset[start] = instructions.Count;
             var first = reader.ReadByte();
             var code = _codes[first == TwoBytePrefix ? (short)((first << 8) | reader.ReadByte()) : first];
             var operand = ReadOperand(reader, code.OperandType);
-            int[] distances = code.OperandType switch
+            if (code.OperandType == OperandType.InlineSwitch)
             {
-                OperandType.InlineSwitch => [.. Enumerable.Range(0, operand).Select(_ => reader.ReadInt32())],
-                OperandType.InlineBrTarget or OperandType.ShortInlineBrTarget => [operand],
-                _ => [],
-            };
-            var hasMember = code.OperandType is OperandType.InlineField or OperandType.InlineMethod;
-            var member = hasMember ? TryLoad(() => Resolve(method, operand)) : null;
+                body.Position += operand * sizeof(int);
+            }
+
+            var member = code.OperandType == OperandType.InlineMethod ? TryLoad(() => Resolve(method, operand)) : null;
             var isCast = code == OpCodes.Castclass || code == OpCodes.Isinst || code == OpCodes.Unbox_Any;
             var castType = isCast ? TryLoad(() => Resolve(method, operand) as Type) : null;
-            var targets = Array.ConvertAll(distances, distance => (int)body.Position + distance);
-            instructions.Add(new IlInstruction(code, operand, member, targets) { Offset = start, CastType = castType });
+            instructions.Add(new IlInstruction(code, member, castType));
         }
 
-        return [.. instructions.Select(read => read with { Targets = [.. read.Targets.Select(offset => indexByOffset[offset])] })];
+        return [.. instructions];
     }
 
     private static MemberInfo? Resolve(MethodBase method, int token) =>

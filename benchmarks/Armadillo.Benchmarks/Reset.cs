@@ -23,12 +23,12 @@ internal static class Reset
             var schema = string.Concat(Enumerable.Range(0, count).Select(n => $"CREATE TABLE t{n} (id int PRIMARY KEY, name text);"));
             await MeasureAsync(
                 $"PostgreSQL, {count} tables",
-                new PostgresSpec { Name = "db", Migrations = [Migration.FromSql(schema)] },
+                new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql(schema)] },
                 static text => new NpgsqlConnection(text),
                 new RespawnerOptions { DbAdapter = DbAdapter.Postgres, SchemasToInclude = ["public"] });
             await MeasureAsync(
                 $"MariaDB, {count} tables",
-                new MariaDbSpec { Name = "db", Migrations = [MariaDbMigration.FromSql(schema)] },
+                new MariaDbSpec { Name = "db", Migrations = [SqlMigration.FromSql(schema)] },
                 static text => new MySqlConnection(text),
                 new RespawnerOptions { DbAdapter = DbAdapter.MySql, SchemasToInclude = ["app"] });
             if (Environment.GetEnvironmentVariable("MYSQL_SERVER_DIRECTORY") is { Length: > 0 } directory)
@@ -36,7 +36,7 @@ internal static class Reset
                 var executable = Path.Combine(directory, "mysqld");
                 await MeasureAsync(
                     $"MySQL, {count} tables",
-                    new MariaDbSpec { Name = "db", Executable = executable, Migrations = [MariaDbMigration.FromSql(schema)] },
+                    new MariaDbSpec { Name = "db", Executable = executable, Migrations = [SqlMigration.FromSql(schema)] },
                     static text => new MySqlConnection(text),
                     new RespawnerOptions { DbAdapter = DbAdapter.MySql, SchemasToInclude = ["app"] });
             }

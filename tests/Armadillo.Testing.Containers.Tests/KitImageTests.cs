@@ -153,7 +153,7 @@ public sealed class KitImageTests : ContainerTest
             chmod +x root/opt/guard/chown
             """;
         await DebianImage.CreateAsync(Image, Programs, "/usr/share/mysql /usr/lib/mysql/plugin", "/opt/guard", GuardInstallation);
-        var migration = MariaDbMigration.FromSql("CREATE TABLE t (id int); INSERT INTO t VALUES (42)");
+        var migration = SqlMigration.FromSql("CREATE TABLE t (id int); INSERT INTO t VALUES (42)");
 
         await UseAsync<TestMariaDb>(new MariaDbSpec { Image = Image, Migrations = [migration] }, engine, async database =>
         {

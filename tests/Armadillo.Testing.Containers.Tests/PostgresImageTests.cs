@@ -201,7 +201,7 @@ public sealed class PostgresImageTests : ContainerTest
             StartTimeout = TimeSpan.FromMinutes(5),
             CacheDirectory = Path.Combine(Root, "cache"),
             Adjust = topology => usesCache ? topology with { Instances = [.. topology.Instances.Select(SlowDownRecovery)] } : topology,
-            Migrations = [Migration.FromSql("CREATE TABLE t (id integer);\nCOPY t FROM stdin;\n42\n\\."), Migration.FromFile(Path.Combine(scripts, "schema.sql"))],
+            Migrations = [SqlMigration.FromSql("CREATE TABLE t (id integer);\nCOPY t FROM stdin;\n42\n\\."), SqlMigration.FromFile(Path.Combine(scripts, "schema.sql"))],
         };
         for (var startsLeft = usesCache ? 2 : 1; startsLeft > 0; startsLeft--)
         {
@@ -233,7 +233,7 @@ public sealed class PostgresImageTests : ContainerTest
 
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() =>
             services.GetRequiredService<IPostgresStarter>().StartAsync(
-                spec with { Adjust = static topology => topology, Migrations = [Migration.FromSql("SELECT 1;\nCREATE TABEL t ()")] }));
+                spec with { Adjust = static topology => topology, Migrations = [SqlMigration.FromSql("SELECT 1;\nCREATE TABEL t ()")] }));
         Assert.Contains("Migration 'SQL' failed: line 2: ERROR", failure.Message, StringComparison.Ordinal);
     }
 
@@ -262,8 +262,11 @@ public sealed class PostgresImageTests : ContainerTest
 
         // A remote engine caches nothing, but only a server that may be cached is restarted after its migrations.
         CacheMigrations = engine is not null,
-        Migrations =
-            [Migration.FromSql("CREATE TABLE t AS SELECT 42 AS id"), Migration.FromSql("ALTER SYSTEM SET max_files_per_process = 700")],
+    Migrations =
+        [
+            SqlMigration.FromSql("CREATE TABLE t AS SELECT 42 AS id"),
+            SqlMigration.FromSql("ALTER SYSTEM SET max_files_per_process = 700"),
+            ],
     })
     {
         public async Task<object?> RunAsync(string sql, string server = "db")

@@ -1,5 +1,6 @@
 using Armadillo.Testing.WebProgram;
 using Armadillo.Testing.WorkerProgram;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Kits.Tests;
 
@@ -35,5 +36,26 @@ public sealed class ApplicationTests(Applications applications) : IClassFixture<
     {
         Assert.False(File.Exists(Path.Combine(AppContext.BaseDirectory, "Microsoft.Extensions.Hosting.dll")));
         Assert.Contains(applications["worker"].Log.Tail(20), line => line.Text.EndsWith("environment: Staging", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_crash_is_reported_with_its_exception()
+    {
+        await using var system = new WithoutCoreFiles();
+        await system.StartAsync();
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => system["web"].HttpClient.GetStringAsync("/crash"));
+        var crash = await Assert.ThrowsAsync<InstanceCrashedException>(
+            () => system.Topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token)));
+
+        Assert.Contains("The till is empty.", crash.Message, StringComparison.Ordinal);
+        system.Topology.CrashReports.Accept();
+    }
+
+    /// <summary>A core file would stay in the application's project folder if temporary files are on another disk.</summary>
+    private sealed class WithoutCoreFiles() : SystemFixture(new ApplicationSpec<Settings>("web"))
+    {
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<ArmadilloOptions>(options => options.Crashes.MaxCoreBytes = 0);
     }
 }

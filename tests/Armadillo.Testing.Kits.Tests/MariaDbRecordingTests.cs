@@ -1,6 +1,5 @@
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Recordings;
-using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 using MySqlConnector;
 

@@ -121,13 +121,13 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
     public Task AssertConfinesSuperuserAsync() => AssertLeavesNoTraceAsync(async () =>
     {
         const string Read = "SELECT id FROM theirs.notes";
-        var pooled = MariaDbMigration.FromCode("pooled", static async (connectionString, token) =>
+        var pooled = SqlMigration.FromCode("pooled", static async (connectionString, token) =>
         {
             await using var connection = new MySqlConnection(connectionString);
             await connection.OpenAsync(token);
             await Assert.ThrowsAsync<MySqlException>(() => MariaDbQuery.RunAsync(connection, Read));
         });
-        var definer = MariaDbMigration.FromSql("CREATE DEFINER = root@localhost PROCEDURE nothing() DO 0");
+        var definer = SqlMigration.FromSql("CREATE DEFINER = root@localhost PROCEDURE nothing() DO 0");
         await using var run = await KitTopology.StartAsync(Spec with { Superuser = true, Migrations = [definer, pooled] });
 
         await using var connection = new MySqlConnection(run.Instance.Access["connectionString"]);

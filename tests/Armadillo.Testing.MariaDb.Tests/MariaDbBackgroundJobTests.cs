@@ -22,7 +22,7 @@ public sealed class MariaDbWithJob : TopologyFixture<MariaDbSpec>
     public Task Job { get; set; } = Task.CompletedTask;
 
     protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-        spec with { Migrations = [MariaDbMigration.FromSql(Schema)], LoadTimeZones = false };
+        spec with { Migrations = [SqlMigration.FromSql(Schema)], LoadTimeZones = false };
 
     protected override async Task OnStartedAsync(CancellationToken cancellationToken)
     {

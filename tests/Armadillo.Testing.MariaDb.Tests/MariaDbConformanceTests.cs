@@ -43,7 +43,7 @@ public sealed class FurnishedMariaDb : TopologyFixture<MariaDbSpec>
 
     /// <summary>The time zones would be most of each dump.</summary>
     protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-        spec with { Migrations = [MariaDbMigration.FromSql(Schema)], LoadTimeZones = false };
+        spec with { Migrations = [SqlMigration.FromSql(Schema)], LoadTimeZones = false };
 }
 
 public sealed class MariaDbConformanceTests(ITestOutputHelper output)

@@ -26,7 +26,7 @@ public sealed class AnsiMariaDb : TopologyFixture<MariaDbSpec>
     protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with
     {
         Arguments = ["--sql-mode=ANSI", "--max-allowed-packet=2M"],
-        Migrations = [MariaDbMigration.FromSql(Schema)],
+        Migrations = [SqlMigration.FromSql(Schema)],
         LoadTimeZones = false,
     };
 }

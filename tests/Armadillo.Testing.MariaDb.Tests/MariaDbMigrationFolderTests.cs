@@ -44,7 +44,7 @@ public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
         File.WriteAllText(Path.Combine(_directory, "rows.csv"), "1", Encoding.UTF8);
         File.WriteAllText(Path.Combine(_directory, "part.sql"), "LOAD DATA LOCAL INFILE 'rows.csv' INTO TABLE t;", Encoding.UTF8);
         File.WriteAllText(Path.Combine(_directory, "main.sql"), "SOURCE part.sql;\r\n", Encoding.UTF8);
-        ITopologySpec spec = new MariaDbSpec { Migrations = [MariaDbMigration.FromFile(Path.Combine(_directory, "main.sql"))] };
+        ITopologySpec spec = new MariaDbSpec { Migrations = [SqlMigration.FromFile(Path.Combine(_directory, "main.sql"))] };
 
         Assert.Equal(["main.sql", "part.sql", "rows.csv"], spec.FindInputFiles().Select(Path.GetFileName));
     }
@@ -58,7 +58,7 @@ public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
         await File.WriteAllTextAsync(Path.Combine(_directory, "notes.md"), "");
         var open = Path.Combine(_directory, ".open.sql");
         await File.WriteAllTextAsync(open, "DELIMITER //\nSTART TRANSACTION//\nINSERT INTO t VALUES (3)//\nexit\n");
-        MariaDbMigration[] migrations =
+        SqlMigration[] migrations =
         [
             .. SqlMigration.FromDirectory(_directory),
 

@@ -85,15 +85,15 @@ public sealed class MariaDbMigrationTests(ForeignServer foreign) : IAsyncLifetim
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
 
-    private Task<Topology> StartAsync(params MariaDbMigration[] migrations) =>
+    private Task<Topology> StartAsync(params SqlMigration[] migrations) =>
         _services.GetRequiredService<ITopologyStarter>().StartAsync(new MariaDbSpec { Migrations = migrations, LoadTimeZones = false });
 
-    private Task<Topology> StartOnHostAsync(MariaDbMigration migration) => _services.GetRequiredService<ITopologyStarter>()
+    private Task<Topology> StartOnHostAsync(SqlMigration migration) => _services.GetRequiredService<ITopologyStarter>()
         .StartAsync(new MariaDbSpec { ExistingServer = foreign.Server.ConnectionString, Migrations = [migration] });
 
-    private MariaDbMigration Write(string name, string text, Encoding encoding)
+    private SqlMigration Write(string name, string text, Encoding encoding)
     {
         File.WriteAllText(Path.Combine(_directory, name), text, encoding);
-        return MariaDbMigration.FromFile(Path.Combine(_directory, name));
+        return SqlMigration.FromFile(Path.Combine(_directory, name));
     }
 }

@@ -3,7 +3,7 @@ using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Tests;
 
-public sealed class ForeignMariaDb() : MariaDbFixture(MariaDbMigration.FromSql(ExistingServerChecks.ForeignData))
+public sealed class ForeignMariaDb() : MariaDbFixture(SqlMigration.FromSql(ExistingServerChecks.ForeignData))
 {
     /// <summary>The time zones would be most of each dump.</summary>
     protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { LoadTimeZones = false };
@@ -109,11 +109,11 @@ public sealed class MariaDbOwnershipTests(MariaDbServer host) : IClassFixture<Fo
             "CREATE DEFINER = root@'%' PROCEDURE wipe() DELETE FROM `theirs`.`notes`;\nCALL wipe()",
             "connect open\nDELETE FROM notes", "UPDATE open.notes SET id = 2", "DROP SCHEMA IF EXISTS `open`",
         ];
-        var code = MariaDbMigration.FromCode("code", static (address, _) => MariaDbQuery.RunAsync(address, "DELETE FROM theirs.notes"));
+        var code = SqlMigration.FromCode("code", static (address, _) => MariaDbQuery.RunAsync(address, "DELETE FROM theirs.notes"));
 
         await _checks.AssertLeavesNoTraceAsync(async () =>
         {
-            foreach (var migration in scripts.Select(MariaDbMigration.FromSql).Append(code))
+            foreach (var migration in scripts.Select(SqlMigration.FromSql).Append(code))
             {
                 var error = await Assert.ThrowsAnyAsync<Exception>(
                     () => KitTopology.StartAsync(_checks.Spec with { Superuser = true, Migrations = [migration] }));

@@ -38,7 +38,7 @@ public sealed class MariaDbResetTests
 
     private sealed class Jobs() : SystemFixture(new MariaDbSpec
     {
-        Migrations = [MariaDbMigration.FromSql("CREATE TABLE jobs (id int PRIMARY KEY); CREATE TABLE results (id int PRIMARY KEY)")],
+        Migrations = [SqlMigration.FromSql("CREATE TABLE jobs (id int PRIMARY KEY); CREATE TABLE results (id int PRIMARY KEY)")],
         LoadTimeZones = false,
     });
 }

@@ -24,7 +24,7 @@ public sealed class Orders : TopologyFixture<MariaDbSpec>
         """;
 
     protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-        spec with { Migrations = [MariaDbMigration.FromSql(Schema)], LoadTimeZones = false };
+        spec with { Migrations = [SqlMigration.FromSql(Schema)], LoadTimeZones = false };
 }
 
 /// <summary>Tests that ask only for a database of their own run in parallel.</summary>

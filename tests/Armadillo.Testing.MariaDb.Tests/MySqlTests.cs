@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Armadillo.Testing.Conformance;
-using Armadillo.Testing.Recordings.Results;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 using OraclesConnection = MySql.Data.MySqlClient.MySqlConnection;

@@ -53,7 +53,7 @@ public sealed class ChosenNamesTests : ServerTestBase
     [Fact]
     public async Task Cached_data_serves_other_names_and_rights()
     {
-        var spec = await CreateCachedSpecAsync(Migration.FromSql("CREATE TABLE runs AS SELECT 1"));
+        var spec = await CreateCachedSpecAsync(SqlMigration.FromSql("CREATE TABLE runs AS SELECT 1"));
         await using (var chosen = await StartAsync(spec with { Database = "shop", Password = "first-password", Superuser = true }))
         {
             Assert.Equal("shop|tester|on", await QueryAsync(chosen.ConnectionString, Identity));

@@ -79,7 +79,7 @@ public sealed class ExistingServerTests(UntouchedServer foreign) : IClassFixture
     [Fact]
     public async Task What_the_fast_path_cannot_write_needs_the_slow_path_only_after_a_change()
     {
-        var migration = Migration.FromSql("""
+        var migration = SqlMigration.FromSql("""
             CREATE MATERIALIZED VIEW totals AS SELECT 1 AS id, count(*) AS r FROM notes;
             CREATE UNIQUE INDEX ON totals (id);
             CREATE MATERIALIZED VIEW unfilled AS SELECT 1 WITH NO DATA;
@@ -124,8 +124,8 @@ public sealed class ExistingServerTests(UntouchedServer foreign) : IClassFixture
             Migrations =
             [
                 .. _spec.Migrations,
-                Migration.FromSql("DO $$ BEGIN CREATE ROLE reader; EXCEPTION WHEN duplicate_object THEN END $$"),
-                Migration.FromSql("GRANT ALL ON notes TO reader"),
+                SqlMigration.FromSql("DO $$ BEGIN CREATE ROLE reader; EXCEPTION WHEN duplicate_object THEN END $$"),
+                SqlMigration.FromSql("GRANT ALL ON notes TO reader"),
             ],
         };
         await using (var first = new PostgresFixture { InitialSpec = spec })
@@ -175,7 +175,7 @@ public sealed class ExistingServerTests(UntouchedServer foreign) : IClassFixture
         var wrongPassword = new NpgsqlConnectionStringBuilder(foreign.ConnectionString) { Password = "not-the-password" }.ConnectionString;
         (PostgresSpec Spec, string Message)[] cases =
         [
-            (_spec with { Migrations = [Migration.FromSql("CREATE TABLE broken (")] }, "syntax error"),
+            (_spec with { Migrations = [SqlMigration.FromSql("CREATE TABLE broken (")] }, "syntax error"),
             (_spec with { Version = 99 }, "99 is needed"),
             (_spec with { Settings = new Dictionary<string, string> { ["max_connections"] = "301" } }, "only its operator can change it"),
             (_spec with { ExistingServer = foreign.Access["url"] }, "does not know 'tester' as a superuser"),

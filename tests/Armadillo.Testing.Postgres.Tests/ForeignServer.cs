@@ -5,8 +5,11 @@ using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 namespace Armadillo.Testing.Postgres.Tests;
 
 /// <summary>Stands for a server that others run, with their users and data.</summary>
-public partial class ForeignServer() : StartedServer(
-    new() { Migrations = [Migration.FromSql("CREATE ROLE accountant; CREATE TABLE invoices AS SELECT 42 AS amount")] })
+public partial class ForeignServer() : StartedServer(new()
+{
+    Migrations = [SqlMigration.FromSql("CREATE ROLE accountant; CREATE TABLE invoices AS SELECT 42 AS amount")],
+    InheritRoles = true,
+})
 {
     public string ConnectionString => Server.SuperuserConnectionString;
 

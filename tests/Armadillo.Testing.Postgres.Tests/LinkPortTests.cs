@@ -42,7 +42,7 @@ public sealed class LinkPortTests
     private static int GetPort(string connectionString) => new NpgsqlConnectionStringBuilder(connectionString).Port;
 
     [AllowLinkFaults]
-    private sealed class LinkedShop() : PostgresFixture(Migration.FromFile("schema.sql"))
+    private sealed class LinkedShop() : PostgresFixture(SqlMigration.FromFile("schema.sql"))
     {
         protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true };
     }

@@ -142,16 +142,16 @@ public sealed class MigratedServerTests(MigratedServerTests.Migrated migrated) :
         Assert.DoesNotContain("/dev/shm/", maps, StringComparison.Ordinal);
     }
 
-    private static async Task MigrateOrdersAsync(PostgresDatabase database, CancellationToken cancellationToken)
+    private static async Task MigrateOrdersAsync(string connectionString, CancellationToken cancellationToken)
     {
-        await using var context = new OrdersContext(database.ConnectionString);
+        await using var context = new OrdersContext(connectionString);
         await context.Database.MigrateAsync(cancellationToken);
     }
 
-    private static async Task LeaveConnectionOpenAsync(PostgresDatabase database, CancellationToken cancellationToken)
+    private static async Task LeaveConnectionOpenAsync(string connectionString, CancellationToken cancellationToken)
     {
-        var seconds = new NpgsqlConnectionStringBuilder(database.ConnectionString).CommandTimeout;
-        await using var command = NpgsqlDataSource.Create(database.ConnectionString)
+        var seconds = new NpgsqlConnectionStringBuilder(connectionString).CommandTimeout;
+        await using var command = NpgsqlDataSource.Create(connectionString)
             .CreateCommand($"CREATE TABLE command_timeout AS SELECT {seconds} AS seconds");
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
@@ -161,9 +161,9 @@ public sealed class MigratedServerTests(MigratedServerTests.Migrated migrated) :
         Extensions = ["hstore"],
         Migrations =
         [
-            Migration.FromCode("orders", MigrateOrdersAsync),
-            Migration.FromSql(Schema),
-            Migration.FromCode("careless", LeaveConnectionOpenAsync),
+            SqlMigration.FromCode("orders", MigrateOrdersAsync),
+            SqlMigration.FromSql(Schema),
+            SqlMigration.FromCode("careless", LeaveConnectionOpenAsync),
         ],
         CacheMigrations = false,
         ConfigureDataSource = static builder => builder.MapEnum<Mood>("mood"),

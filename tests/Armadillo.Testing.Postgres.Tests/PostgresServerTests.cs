@@ -1,4 +1,5 @@
 using Npgsql;
+using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
@@ -9,9 +10,9 @@ public sealed class PostgresServerTests : ServerTestBase
     public async Task A_migration_that_does_not_commit_is_an_error()
     {
         NpgsqlConnection? connection = null;
-        var migration = Migration.FromCode("forgetful", async (database, token) =>
+        var migration = SqlMigration.FromCode("forgetful", async (connectionString, token) =>
         {
-            connection = new NpgsqlConnection(database.ConnectionString);
+            connection = new NpgsqlConnection(connectionString);
             await connection.OpenAsync(token);
             await using var command = new NpgsqlCommand("BEGIN; CREATE TABLE t (id integer)", connection);
             await command.ExecuteNonQueryAsync(token);
@@ -26,7 +27,7 @@ public sealed class PostgresServerTests : ServerTestBase
     [Fact]
     public async Task A_failed_migration_is_reported_with_its_line_and_error()
     {
-        var migration = Migration.FromSql("CREATE TABLE t (id integer);\nCREATE TABEL u (id integer);");
+        var migration = SqlMigration.FromSql("CREATE TABLE t (id integer);\nCREATE TABEL u (id integer);");
 
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(migration));
 
@@ -37,7 +38,9 @@ public sealed class PostgresServerTests : ServerTestBase
     [Fact]
     public async Task A_failed_migration_in_code_is_reported_with_its_error()
     {
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(Migration.FromCode("prices", (database, token) => database.ExecuteAsync("SELECT price FROM nothing", cancellationToken: token))));
+        var migration = SqlMigration.FromCode("prices", (connectionString, _) => QueryAsync(connectionString, "SELECT price FROM nothing"));
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(migration));
 
         Assert.Contains("Migration 'prices' failed: relation \"nothing\" does not exist (SQLSTATE 42P01)", failure.Message, StringComparison.Ordinal);
     }
@@ -45,7 +48,7 @@ public sealed class PostgresServerTests : ServerTestBase
     [Fact]
     public async Task Data_survives_a_kill_and_new_databases_work_afterwards()
     {
-        await using var server = await StartAsync(Migration.FromSql("CREATE TABLE t (id integer)"));
+        await using var server = await StartAsync(SqlMigration.FromSql("CREATE TABLE t (id integer)"));
         await using var database = await server.CreateDatabaseAsync();
         await database.ExecuteAsync("INSERT INTO t VALUES (42)");
 
@@ -92,7 +95,7 @@ public sealed class PostgresServerTests : ServerTestBase
             Version = 9,
             Extensions = ["a\"b"],
             Settings = new Dictionary<string, string> { ["port"] = "5432" },
-            Migrations = [Migration.FromFile("no-such.sql")],
+            Migrations = [SqlMigration.FromFile("no-such.sql")],
         }));
 
         Assert.Equal(4, failure.Problems.Count);

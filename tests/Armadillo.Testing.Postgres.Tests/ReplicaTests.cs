@@ -5,7 +5,7 @@ using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
-public sealed class ReplicatedShop() : PostgresFixture(Migration.FromFile("schema.sql"))
+public sealed class ReplicatedShop() : PostgresFixture(SqlMigration.FromFile("schema.sql"))
 {
     protected override PostgresSpec Configure(PostgresSpec spec) => spec with { Replicas = 1 };
 }
@@ -195,7 +195,7 @@ public sealed class ReplicaTests
     }
 
     [AllowLinkFaults]
-    private sealed class Cluster() : PostgresFixture(Migration.FromFile("schema.sql"))
+    private sealed class Cluster() : PostgresFixture(SqlMigration.FromFile("schema.sql"))
     {
         protected override PostgresSpec Configure(PostgresSpec spec) => spec with { Replicas = 2 };
 
@@ -219,7 +219,7 @@ public sealed class ReplicaTests
             Name = "db",
             Replicas = 1,
             PgBouncer = true,
-            Migrations = [Migration.FromFile("schema.sql")],
+            Migrations = [SqlMigration.FromFile("schema.sql")],
             CacheMigrations = false,
             Settings = new Dictionary<string, string> { ["synchronous_standby_names"] = "\"db-replica-1\"" },
         });

@@ -44,13 +44,16 @@ public abstract class ServerTestBase : IAsyncLifetime
     }
 
     /// <summary>Returns the part of the cache's key that comes from migrations; null if they are not cached.</summary>
-    protected static string? FindKey(params Migration[] migrations) =>
-        Migration.FindInputs(migrations) is { } inputs ? KeyPart.Hash(inputs) : null;
+    protected static string? FindKey(params SqlMigration[] migrations) =>
+        FindInputs(migrations) is { } inputs ? KeyPart.Hash(inputs) : null;
+
+    private protected static IReadOnlyList<KeyPart>? FindInputs(IEnumerable<SqlMigration> migrations) =>
+        Migration.FindInputs([.. migrations.Select(Migration.Of)]);
 
     /// <summary>Checks that a start with the second key cannot get the result of a start with the first.</summary>
     protected static void AssertMissesCache(string? firstKey, string? secondKey) => Assert.True(secondKey is null || secondKey != firstKey);
 
-    protected Task<PostgresServer> StartAsync(params Migration[] migrations) => StartAsync(new PostgresSpec { Migrations = migrations });
+    protected Task<PostgresServer> StartAsync(params SqlMigration[] migrations) => StartAsync(new PostgresSpec { Migrations = migrations });
 
     /// <summary>Starts a server with the defaults that a fixture has. It caches migrations only if the spec names a cache.</summary>
     protected Task<PostgresServer> StartAsync(PostgresSpec spec)
@@ -60,7 +63,7 @@ public abstract class ServerTestBase : IAsyncLifetime
     }
 
     /// <summary>Returns a spec with <see cref="Cache"/>, which has the result of initdb in it.</summary>
-    protected async Task<PostgresSpec> CreateCachedSpecAsync(params Migration[] migrations)
+    protected async Task<PostgresSpec> CreateCachedSpecAsync(params SqlMigration[] migrations)
     {
         if (!Directory.Exists(Cache))
         {

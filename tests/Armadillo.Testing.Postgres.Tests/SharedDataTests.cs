@@ -74,7 +74,7 @@ public sealed class SharedDataTests
 
     [ObserveConnections]
     private sealed class Till() : SystemFixture(
-        new PostgresSpec { Name = "db", Migrations = [Migration.FromSql(Schema)], CacheMigrations = false })
+        new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema)], CacheMigrations = false })
     {
         public override bool TestsShareData => true;
     }

@@ -41,11 +41,11 @@ public sealed class SharingTests
             [("POSIX", "postgres:17"), ("C.UTF-8", null)], system.Servers.Cast<PostgresSpec>().Select(spec => (spec.Locale, spec.Image)));
     }
 
-    private sealed class Plain() : PostgresFixture(Migration.FromFile("schema.sql"));
+    private sealed class Plain() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
-    private sealed class AlsoPlain() : PostgresFixture([.. new List<Migration> { Migration.FromFile("schema.sql") }]);
+    private sealed class AlsoPlain() : PostgresFixture([.. new List<SqlMigration> { SqlMigration.FromFile("schema.sql") }]);
 
-    private sealed class Seeded(string name) : PostgresFixture(Migration.FromFile("schema.sql"))
+    private sealed class Seeded(string name) : PostgresFixture(SqlMigration.FromFile("schema.sql"))
     {
         protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
             Server.Instances.CreateAsync(name, cancellationToken: cancellationToken);

@@ -36,7 +36,7 @@ public sealed class ShellVariableTests : ServerTestBase, IDisposable
     public async Task They_change_no_migration()
     {
         const string Settings = "SELECT concat_ws(' ', current_setting('timezone'), current_setting('datestyle'), current_setting('search_path'))";
-        var migration = Migration.FromSql($"CREATE TABLE written AS {Settings} AS settings");
+        var migration = SqlMigration.FromSql($"CREATE TABLE written AS {Settings} AS settings");
         await using var server = await StartAsync(new PostgresSpec { Migrations = [migration], CacheDirectory = Cache });
         await using var database = await server.CreateDatabaseAsync();
 

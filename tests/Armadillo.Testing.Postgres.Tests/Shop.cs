@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.Postgres.Tests;
 
-public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
 /// <summary>Two tests: if the first one stopped the injected server, the second one would fail.</summary>
 public sealed class InjectedServerTests(PostgresServer server) : IClassFixture<Shop>
@@ -17,7 +17,7 @@ public sealed class InjectedServerTests(PostgresServer server) : IClassFixture<S
     }
 }
 
-public sealed class PooledShop() : PostgresFixture(Migration.FromFile("schema.sql"))
+public sealed class PooledShop() : PostgresFixture(SqlMigration.FromFile("schema.sql"))
 {
     protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true };
 }

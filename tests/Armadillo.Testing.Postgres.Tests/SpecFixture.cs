@@ -4,7 +4,7 @@ namespace Armadillo.Testing.Postgres.Tests;
 internal sealed class SpecFixture : PostgresFixture
 {
     public SpecFixture(PostgresSpec server, string schema) =>
-        InitialSpec = server with { Migrations = [.. server.Migrations, Migration.FromSql(schema)], CacheMigrations = false };
+        InitialSpec = server with { Migrations = [.. server.Migrations, SqlMigration.FromSql(schema)], CacheMigrations = false };
 
     public static string ReadWarnings(Topology topology) => string.Join('\n', topology.Events.Events.OfType<Note>()
         .Select(note => note.Text).Where(text => text.StartsWith("warning: ", StringComparison.Ordinal)));

@@ -47,7 +47,12 @@ public sealed class SystemFixtureTests(SystemFixtureTests.Till till, TestDatabas
                 ["Cache"] = "{cache:address}",
             },
         },
-        new PostgresSpec { Name = "db", PgBouncer = true, Migrations = [Migration.FromSql("CREATE TABLE sales (id integer); INSERT INTO sales VALUES (0)")] },
+        new PostgresSpec
+        {
+            Name = "db",
+            PgBouncer = true,
+            Migrations = [SqlMigration.FromSql("CREATE TABLE sales (id integer); INSERT INTO sales VALUES (0)")],
+        },
         new ServerSpec("redis-server", "--port", "{port}", "--dir", "{data}") { Name = "cache" });
 }
 

@@ -95,8 +95,8 @@ public sealed class CacheSweepTests(Stores stores, TestDatabase database)
             new SweepOptions { RecoveryTimeout = TimeSpan.Zero, Arrange = _ => cache.StringSetAsync("balance:1", 100) });
 
         Assert.Contains("written to lease (key=lease:printer, value=b, expires=*(now + 1 h))", unlock.Message, StringComparison.Ordinal);
-        Assert.Equal(SweepTolerances.EvictedKey, eviction.GetSweepSummary().Tolerances);
-        Assert.Empty(eviction.GetSweepSummary().WrittenAgain);
+        Assert.Equal(SweepTolerances.EvictedKey, eviction.Tolerances);
+        Assert.Empty(eviction.WrittenAgain);
     }
 
     private Task<int> ReadBalanceAsync(CancellationToken token) =>

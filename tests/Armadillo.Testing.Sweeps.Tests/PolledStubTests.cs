@@ -68,7 +68,7 @@ public sealed class PolledStubTests(QueueStub system, TestDatabase database) : I
         var points = await system.SweepLostResponsesAsync(token => SellAsync(retries: true, token), _options);
 
         Assert.Equal(["after INSERT charges", "after POST /"], points);
-        Assert.Equal(["charges", "queue"], points.GetSweepSummary().Compared);
+        Assert.Equal(["charges", "queue"], points.Compared);
     }
 
     private async Task SellAsync(bool retries, CancellationToken cancellationToken)

@@ -17,7 +17,8 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
     private const int MaxRedirects = 5;
 
     /// <summary>A suspended or isolated agent does not answer; after this time the next agent is asked.</summary>
-    private readonly TimeSpan _attemptTimeout = TimeSpan.FromSeconds(5) * topology.TimeoutMultiplier;
+    /// <remarks>The client of the servers applies the timeout multiplier.</remarks>
+    private static readonly TimeSpan _attemptTimeout = TimeSpan.FromSeconds(5);
 
     private volatile ArangoServer? _nextAgent = agents.Count > 0 ? agents[0] : null;
     private readonly AgentCancellation _agentCancellation = new(topology);

@@ -66,8 +66,7 @@ public interface IAgency : IAgencyStore
     /// <param name="transactions">For example <c>[new([path.Set(1)]), new([path.Set(2)], path.Is(1))]</c>.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <returns>For each whether it was applied; <see langword="false"/> when one of its preconditions did not hold.</returns>
-    Task<IReadOnlyList<bool>> TransactAsync(IReadOnlyList<AgencyTransaction> transactions, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} cannot send several transactions in one request.");
+    Task<IReadOnlyList<bool>> TransactAsync(IReadOnlyList<AgencyTransaction> transactions, CancellationToken cancellationToken = default);
 
     /// <summary>Changes a value by compare-and-swap: reads it and writes the new one. Starts again when another client was faster.</summary>
     /// <param name="path">The path of the value.</param>

@@ -38,8 +38,7 @@ public interface IFailurePoints
     /// <returns>The handle that counts its hits and clears it.</returns>
     /// <inheritdoc cref="FailurePointSet.SetAsync(Requests, Fail, CancellationToken)" path="/exception"/>
     [OverloadResolutionPriority(-1)]
-    Task<ActiveFailurePoint> SetAsync(Requests requests, Fail fail, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} has no failure points at requests.");
+    Task<ActiveFailurePoint> SetAsync(Requests requests, Fail fail, CancellationToken cancellationToken = default);
 
     /// <summary>Whether the servers were built with named failure points.</summary>
     /// <exception cref="ArangoRequestException">No server responds.</exception>

@@ -73,11 +73,6 @@ internal sealed class MigrationTarget(TestDatabase database)
             var remark = $"{definition.Location} was not created, because the emulator does not support it";
             Report(Remark.Warning(advice is null ? remark : $"{remark}. {advice}"));
         }
-        else if (IsEmulator && !response.IsSuccess && (route is "view" or "analyzer" || $"{definition.Body["type"]}" == "inverted"))
-        {
-            // Released suites start with such a file, and the emulator never searches.
-            Report(Remark.Warning($"{definition.Location} was not created: {response}. On a real server, that fails the start"));
-        }
         else if (!response.IsSuccess)
         {
             throw CreateException(definition.Location, response, advice is null ? "" : $"{advice}.");

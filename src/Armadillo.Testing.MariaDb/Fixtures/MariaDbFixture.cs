@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -17,19 +16,14 @@ namespace Armadillo.Testing.MariaDb;
 /// </example>
 public class MariaDbFixture : TopologyFixture<MariaDbSpec>
 {
-    private readonly IReadOnlyList<MariaDbMigration> _migrations;
+    private readonly IReadOnlyList<SqlMigration> _migrations;
 
     /// <summary>Creates the fixture of a server with empty databases. Called by the test framework.</summary>
     public MariaDbFixture() => _migrations = [];
 
     /// <summary>Creates the fixture.</summary>
     /// <param name="migrations">The migrations that prepare the test databases.</param>
-    [OverloadResolutionPriority(1)]
-    protected MariaDbFixture(params IReadOnlyList<SqlMigration> migrations) => _migrations = [.. migrations];
-
-    /// <summary>Creates the fixture.</summary>
-    /// <param name="migrations">The migrations that prepare the test databases.</param>
-    protected MariaDbFixture(params IReadOnlyList<MariaDbMigration> migrations) => _migrations = migrations;
+    protected MariaDbFixture(params IReadOnlyList<SqlMigration> migrations) => _migrations = migrations;
 
     /// <summary>The running server.</summary>
     public MariaDbServer Server => GetServer<MariaDbServer>();

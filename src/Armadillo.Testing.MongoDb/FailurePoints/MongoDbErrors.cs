@@ -37,8 +37,8 @@ public static class MongoDbErrors
     /// <param name="code">The error code, for example 50 for an exceeded time limit.</param>
     /// <param name="message">The message.</param>
     /// <param name="labels">
-    /// The labels that make a driver retry, for example <c>RetryableWriteError</c>. Default: none; with <c>MongoDb:AddErrorLabels</c>,
-    /// those that the server adds. A commit that the server labels as retryable keeps its transaction.
+    /// The labels that make a driver retry, for example <c>RetryableWriteError</c>. Default: those that the server adds.
+    /// A commit that the server labels as retryable keeps its transaction.
     /// </param>
     public static Fail Error(int code, string message, params IReadOnlyList<string> labels)
     {

@@ -42,7 +42,7 @@ internal static class CommandStatements
         var documents = command.GetValue("documents", null) as BsonArray ?? [];
         var inserted = documents.Select(document => new BsonElement("document", document));
         List<BsonElement> parts = [.. CommandText.ListParts(command.Skip(1)), .. inserted];
-        statement = Read(statement, name, parts) with { DetailedShape = CommandShapes.WriteDetailed(statement.Shape, parts, command) };
+        statement = Read(statement, name, parts) with { Shape = CommandShapes.WriteDetailed(statement.Shape, parts, command) };
         if (name == "aggregate")
         {
             var source = accessKind is null && collection is not null

@@ -17,7 +17,12 @@ internal sealed class UpPostgresAttribute() : UpCommandAttribute<PostgresSpec>("
         CreatePortOption("--pooler-port", "Port of PgBouncer. Default: any free one", server: 1, static spec => spec with { PgBouncer = true }),
         new("--migrations", "An SQL file, or a directory of them, for every database of PostgreSQL")
         {
-            ChangeSpec = static (spec, path) => spec with { Migrations = Directory.Exists(path) ? Migration.FromDirectory(Path.GetFullPath(path)) : [Migration.FromFile(Path.GetFullPath(path))] },
+            ChangeSpec = static (spec, path) => spec with
+            {
+                Migrations = Directory.Exists(path)
+                    ? SqlMigration.FromDirectory(Path.GetFullPath(path))
+                    : [SqlMigration.FromFile(Path.GetFullPath(path))],
+            },
         },
     ];
 

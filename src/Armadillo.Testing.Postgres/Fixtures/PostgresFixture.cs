@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -17,7 +16,7 @@ namespace Armadillo.Testing.Postgres;
 /// </example>
 public class PostgresFixture : TopologyFixture<PostgresSpec>
 {
-    private readonly IReadOnlyList<Migration> _migrations;
+    private readonly IReadOnlyList<SqlMigration> _migrations;
 
     /// <summary>Creates the fixture of a server with empty databases. Called by the test framework.</summary>
     public PostgresFixture()
@@ -27,11 +26,7 @@ public class PostgresFixture : TopologyFixture<PostgresSpec>
 
     /// <summary>Creates the fixture.</summary>
     /// <param name="migrations">The migrations that prepare the test databases.</param>
-    protected PostgresFixture(params IReadOnlyList<Migration> migrations) => _migrations = migrations;
-
-    /// <inheritdoc cref="PostgresFixture(IReadOnlyList{Migration})"/>
-    [OverloadResolutionPriority(-1)]
-    protected PostgresFixture(params IReadOnlyList<SqlMigration> migrations) => _migrations = [.. migrations];
+    protected PostgresFixture(params IReadOnlyList<SqlMigration> migrations) => _migrations = migrations;
 
     /// <summary>The running server.</summary>
     public PostgresServer Server => GetServer<PostgresServer>();

@@ -1,5 +1,5 @@
-using System.ComponentModel;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MigrationFolders;
@@ -10,12 +10,8 @@ using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Postgres;
 
-/// <summary>
-/// A step that creates tables and data. Migrations run once; each test then gets a copy of the result. Later runs reuse the result until
-/// a migration, a setting or the server changes.
-/// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class Migration : IEquatable<Migration>
+/// <summary>A migration as PostgreSQL runs it. Later runs reuse the result until a migration, a setting or the server changes.</summary>
+internal sealed class Migration
 {
     /// <summary>Changes when a build has changed a file beside the test assembly. Migration code may depend on any of them.</summary>
     private static readonly Lazy<string> _buildFingerprint = new(static () => Hash(
@@ -25,101 +21,47 @@ public sealed partial class Migration : IEquatable<Migration>
             .Select(file => string.Create(CultureInfo.InvariantCulture, $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks}"))
             .Order(StringComparer.Ordinal)));
 
+    private static readonly ConditionalWeakTable<SqlMigration, Migration> _bySource = [];
+
     private readonly string? _path;
 
     /// <summary>The cache keys of the code before and after its last run. What it changes itself, such as a counter, is no input.</summary>
     [FingerprintIgnore]
     private volatile Tuple<string?, string?>? _lastRun;
 
-    private Migration(string name, string? path, string? content, Func<PostgresDatabase, CancellationToken, Task>? code)
+    private Migration(SqlMigration source)
     {
-        Name = name;
-        Code = code;
-        _path = path;
-        Content = content ?? Path.GetFileName(path)!;
+        Name = source.Name;
+        Code = source.Code;
+        FolderMigration = source.FolderMigration;
+        _path = source.FilePath is { } path ? Path.GetFullPath(path, AppContext.BaseDirectory) : null;
+        Content = source.Sql ?? Path.GetFileName(_path) ?? $"{Name}\n{_buildFingerprint.Value}\n{CacheRules.Today}";
     }
 
     /// <summary>The name that messages use.</summary>
     public string Name { get; }
 
     /// <summary>The code; <see langword="null"/> for SQL.</summary>
-    internal Func<PostgresDatabase, CancellationToken, Task>? Code { get; }
+    public Func<string, CancellationToken, Task>? Code { get; }
 
     /// <summary>The file that <c>psql</c> runs; <see langword="null"/> for SQL from code.</summary>
-    internal string? FilePath => _path;
+    public string? FilePath => _path;
 
     /// <summary>The SQL text; the name of a file; for code, the build and the day.</summary>
-    internal string Content { get; }
+    public string Content { get; }
 
     /// <summary>What runs of the file, if it comes from a folder.</summary>
-    internal FolderMigration? FolderMigration { get; private init; }
+    public FolderMigration? FolderMigration { get; }
 
-    /// <summary>Runs an SQL file with <c>psql</c>; its own commands such as <c>\i</c> and <c>\copy</c> work, with paths that start at the directory of the file.</summary>
-    /// <param name="path">The file. A relative path starts at the directory of the test assembly.</param>
-    public static Migration FromFile(string path)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(path);
-        var fullPath = Path.GetFullPath(path, AppContext.BaseDirectory);
-        return new Migration(path, fullPath, content: null, code: null);
-    }
-
-    /// <inheritdoc cref="SqlMigration.FromDirectory"/>
-    public static IReadOnlyList<Migration> FromDirectory(string path) => [.. SqlMigration.FromDirectory(path).Select(FromSqlMigration)];
-
-    /// <summary>Runs SQL statements.</summary>
-    public static Migration FromSql(string sql)
-    {
-        ArgumentException.ThrowIfNullOrWhiteSpace(sql);
-        return new Migration("SQL", path: null, sql, code: null);
-    }
-
-    /// <summary>Runs code, for example the migrations of Entity Framework Core: <c>new ShopContext(database.ConnectionString).Database.MigrateAsync()</c>.</summary>
-    /// <param name="name">
-    /// The name that messages use. Change it when the result changes for a reason that is not in the test project's output directory.
-    /// </param>
-    /// <param name="migrateAsync">
-    /// The code. It runs again once a day, after each build that changed something, and when its captured values differ. If those cannot be
-    /// compared, such as a stream or an <c>HttpClient</c>, the code runs at each start.
-    /// </param>
-    public static Migration FromCode(string name, Func<PostgresDatabase, CancellationToken, Task> migrateAsync)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(name);
-        ArgumentNullException.ThrowIfNull(migrateAsync);
-        return new Migration(name, path: null, $"{name}\n{_buildFingerprint.Value}\n{CacheRules.Today}", migrateAsync);
-    }
-
-    /// <summary>Converts a migration that any SQL kit takes.</summary>
-    public static implicit operator Migration(SqlMigration migration) => FromSqlMigration(migration);
-
-    /// <summary>Converts a migration that any SQL kit takes.</summary>
-    public static Migration FromSqlMigration(SqlMigration migration)
-    {
-        ArgumentNullException.ThrowIfNull(migration);
-        if (migration.FolderMigration is { } file)
-        {
-            return new Migration(migration.Name, file.FilePath, content: null, code: null) { FolderMigration = file };
-        }
-
-        return migration.Code is { } code ? FromCode(migration.Name, (database, token) => code(database.ConnectionString, token))
-            : migration.FilePath is { } path ? FromFile(path)
-            : FromSql(migration.Sql!);
-    }
-
-    /// <inheritdoc/>
-    public bool Equals(Migration? other) => SpecEquality.AreEqual(this, other);
-
-    /// <inheritdoc/>
-    public override bool Equals(object? obj) => Equals(obj as Migration);
-
-    /// <inheritdoc/>
-    public override int GetHashCode() => Name.GetHashCode(StringComparison.Ordinal);
+    /// <summary>Returns the same object for the same source, because it remembers the last run of the code.</summary>
+    public static Migration Of(SqlMigration source) => _bySource.GetValue(source, static source => new Migration(source));
 
     /// <inheritdoc/>
     public override string ToString() => Name;
 
     /// <summary>Returns everything on which the result of the migrations depends. Each file counts once, however many migrations use it.</summary>
     /// <returns><see langword="null"/> when it also depends on what cannot be followed.</returns>
-    internal static IReadOnlyList<KeyPart>? FindInputs(IReadOnlyList<Migration> migrations)
+    public static IReadOnlyList<KeyPart>? FindInputs(IReadOnlyList<Migration> migrations)
     {
         var paths = migrations.Select(migration => migration._path).OfType<string>().ToList();
         var scriptPaths = new Lazy<IReadOnlyList<string>>(() => SqlFiles.FindWithDependencies(paths, includesData: false));
@@ -149,12 +91,12 @@ public sealed partial class Migration : IEquatable<Migration>
     }
 
     /// <summary>Returns how the folders among the migrations were read.</summary>
-    internal static MigrationReport CreateReport(IEnumerable<Migration> migrations) =>
+    public static MigrationReport CreateReport(IEnumerable<Migration> migrations) =>
         new(migrations.Select(migration => migration.FolderMigration).OfType<FolderMigration>());
 
     /// <summary>Returns what psql runs.</summary>
     /// <exception cref="InvalidDataException">The script cannot run. The message begins with the line.</exception>
-    internal PsqlScript ReadScript()
+    public PsqlScript ReadScript()
     {
         if (FolderMigration?.ReadAbridged(SqlDialect.DollarQuotes) is var (decoded, parts))
         {
@@ -170,14 +112,14 @@ public sealed partial class Migration : IEquatable<Migration>
     }
 
     /// <summary>Runs the code.</summary>
-    internal async Task RunCodeAsync(PostgresDatabase database, CancellationToken cancellationToken)
+    public async Task RunCodeAsync(PostgresDatabase database, CancellationToken cancellationToken)
     {
         var keyBefore = FindCodeKey();
-        await Code!(database, cancellationToken).ConfigureAwait(false);
+        await Code!(database.ConnectionString, cancellationToken).ConfigureAwait(false);
         _lastRun = Tuple.Create(keyBefore, SpecEquality.FindCacheKey(Code));
     }
 
-    internal IEnumerable<string> FindProblems()
+    public IEnumerable<string> FindProblems()
     {
         if (_path is not null && !File.Exists(_path))
         {
@@ -240,5 +182,5 @@ public sealed partial class Migration : IEquatable<Migration>
     }
 
     /// <summary>Returns a short hash of the parts, to identify what was made from them.</summary>
-    internal static string Hash(IEnumerable<string> parts) => KeyPart.Hash([.. parts]);
+    public static string Hash(IEnumerable<string> parts) => KeyPart.Hash([.. parts]);
 }

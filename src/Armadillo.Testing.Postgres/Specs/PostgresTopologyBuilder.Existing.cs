@@ -15,7 +15,7 @@ internal static partial class PostgresTopologyBuilder
         var request = new LeaseRequest(
             spec.Database, spec.User, spec.Password, spec.IsSuperuser, spec.Version, spec.Locale, spec.Settings);
         var plan = new MigrationPlan(
-            spec.Extensions, spec.Migrations, FindDumps(spec), spec.CreateDataSource, spec.FindInstallation, spec.InheritRoles);
+            spec.Extensions, spec.Steps, FindDumps(spec), spec.CreateDataSource, spec.FindInstallation, spec.InheritRoles);
         return new TopologySpec
         {
             Name = spec.Name,
@@ -36,7 +36,7 @@ internal static partial class PostgresTopologyBuilder
 
         async Task SeedAsync(Instance server, CancellationToken token)
         {
-            Migration.CreateReport(spec.Migrations).Publish(server);
+            Migration.CreateReport(spec.Steps).Publish(server);
             await ((PostgresLease)server.Plan.Lease!).MigrateAsync(plan, server, token).ConfigureAwait(false);
             await PolicyWarnings.WarnAsync(server, token).ConfigureAwait(false);
         }

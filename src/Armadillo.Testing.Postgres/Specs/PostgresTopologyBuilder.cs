@@ -80,7 +80,7 @@ internal static partial class PostgresTopologyBuilder
 
         var installation = spec.FindInstallation();
         var user = SystemUser.Find();
-        var migrationInputs = spec.CacheMigrations && Migration.FindInputs(spec.Migrations) is { } inputs
+        var migrationInputs = spec.CacheMigrations && Migration.FindInputs(spec.Steps) is { } inputs
             ? [.. spec.Settings.Select(setting => $"{setting.Key}={setting.Value}").Order(StringComparer.Ordinal), .. spec.Extensions, .. inputs]
             : (IReadOnlyList<KeyPart>?)null;
         if (migrationInputs is not null && spec.Names.User != PostgresNames.Default.User)
@@ -122,9 +122,9 @@ internal static partial class PostgresTopologyBuilder
                 await CheckImageVersionAsync(spec.Image, spec.ImageVersion, instance, token).ConfigureAwait(false);
             }
 
-            Migration.CreateReport(spec.Migrations).Publish(instance);
+            Migration.CreateReport(spec.Steps).Publish(instance);
             var plan = new MigrationPlan(
-                spec.Extensions, spec.Migrations, dumps, spec.CreateDataSource, () => installation, spec.InheritRoles);
+                spec.Extensions, spec.Steps, dumps, spec.CreateDataSource, () => installation, spec.InheritRoles);
             await TemplateDatabase.CreateAsync(plan, data, instance, token).ConfigureAwait(false);
             await ApplyChoicesAsync(spec, PostgresAccess.FromInstance(instance), token).ConfigureAwait(false);
             await FinishMainDatabaseAsync(spec, instance, token).ConfigureAwait(false);
@@ -153,7 +153,7 @@ internal static partial class PostgresTopologyBuilder
     }
 
     private static List<Migration> FindDumps(PostgresSpec spec) =>
-        spec is { OwnDumpedObjects: true, IsSuperuser: false } ? DumpOwnership.FindDumps(spec.Migrations) : [];
+        spec is { OwnDumpedObjects: true, IsSuperuser: false } ? DumpOwnership.FindDumps(spec.Steps) : [];
 
     /// <exception cref="SpecException">The server is too old, or does not have the required version.</exception>
     private static async Task CheckImageVersionAsync(string image, int? required, Instance server, CancellationToken cancellationToken)

@@ -64,9 +64,9 @@ public sealed class ArrangedSweep<TSpec, TValue>
     /// <param name="options">Default: all points, and compare all data.</param>
     /// <param name="application">The application whose responses are lost. Default: the test process.</param>
     /// <param name="cancellationToken">Cancels the sweep.</param>
-    /// <returns>The points that were tried.</returns>
+    /// <returns>The summary, which is also the list of the points that were tried.</returns>
     /// <exception cref="SweepException">A point has a wrong result, or the undisturbed runs change nothing or disagree.</exception>
-    public Task<IReadOnlyList<string>> SweepLostResponsesAsync(
+    public Task<SweepSummary> SweepLostResponsesAsync(
         Func<TValue, CancellationToken, Task> action,
         SweepOptions? options = null,
         Instance? application = null,
@@ -74,7 +74,7 @@ public sealed class ArrangedSweep<TSpec, TValue>
         _fixture.SweepLostResponsesAsync(Bind(action), Extend(options), application, cancellationToken);
 
     /// <summary>Breaks the connection at each effect of an action that returns its response.</summary>
-    public Task<IReadOnlyList<string>> SweepLostResponsesAsync<TResult>(
+    public Task<SweepSummary> SweepLostResponsesAsync<TResult>(
         Func<TValue, CancellationToken, Task<TResult>> action,
         SweepOptions? options = null,
         Instance? application = null,
@@ -86,9 +86,9 @@ public sealed class ArrangedSweep<TSpec, TValue>
     /// <param name="action">Makes the application work. It throws when the caller gets an error.</param>
     /// <param name="options">Default: crash at all points, and compare all data.</param>
     /// <param name="cancellationToken">Cancels the sweep.</param>
-    /// <returns>The points that were tried.</returns>
+    /// <returns>The summary, which is also the list of the points that were tried.</returns>
     /// <exception cref="SweepException">A point has a wrong result, or the undisturbed runs change nothing or disagree.</exception>
-    public Task<IReadOnlyList<string>> SweepAsync(
+    public Task<SweepSummary> SweepAsync(
         Instance application,
         Func<TValue, CancellationToken, Task> action,
         SweepOptions? options = null,
@@ -96,7 +96,7 @@ public sealed class ArrangedSweep<TSpec, TValue>
         _fixture.SweepAsync(application, Bind(action), Extend(options), cancellationToken);
 
     /// <summary>Crashes an application at each effect of an action that returns its response.</summary>
-    public Task<IReadOnlyList<string>> SweepAsync<TResult>(
+    public Task<SweepSummary> SweepAsync<TResult>(
         Instance application,
         Func<TValue, CancellationToken, Task<TResult>> action,
         SweepOptions? options = null,

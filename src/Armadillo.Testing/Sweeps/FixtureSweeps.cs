@@ -12,7 +12,7 @@ namespace Armadillo.Testing;
 
 /// <summary>
 /// Selects and starts a sweep of a fixture. It shares the fixtures' namespace, because the sweeps depend on that of the failure points,
-/// where the public methods were released.
+/// which has the public methods.
 /// </summary>
 internal static class FixtureSweeps
 {
@@ -26,7 +26,7 @@ internal static class FixtureSweeps
         return (_, token) => invariant(token);
     }
 
-    public static Task<IReadOnlyList<string>> CrashAsync<TSpec>(
+    public static Task<SweepSummary> CrashAsync<TSpec>(
         TopologyFixture<TSpec> fixture,
         Instance application,
         Func<CancellationToken, Task> action,
@@ -54,18 +54,17 @@ internal static class FixtureSweeps
             return NoteFindingsAsync(fixture, sweep);
         }
 
-        if (invariant is null || options.CallerRepeats || options.OnSummary is not null)
+        if (invariant is null || options.CallerRepeats)
         {
             var advice = isObserved ? "Remove the option Throw, and any activity in Only." : host.AdviceOnObserving;
             throw new InvalidOperationException(
-                $"A sweep of activities needs an invariant, and does not support {nameof(SweepOptions.CallerRepeats)} or "
-                + $"{nameof(SweepOptions.OnSummary)}. {advice}");
+                $"A sweep of activities needs an invariant, and does not support {nameof(SweepOptions.CallerRepeats)}. {advice}");
         }
 
         return new ActivitySweep(host, application, action, options).RunAsync();
     }
 
-    public static Task<IReadOnlyList<string>> LoseResponsesAsync<TSpec>(
+    public static Task<SweepSummary> LoseResponsesAsync<TSpec>(
         TopologyFixture<TSpec> fixture,
         Instance? application,
         Func<CancellationToken, Task> action,

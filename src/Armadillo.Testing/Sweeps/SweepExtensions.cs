@@ -23,20 +23,6 @@ namespace Armadillo.Testing.FailurePoints;
 /// </remarks>
 public static class SweepExtensions
 {
-    /// <summary>Returns what a crash sweep or a sweep of lost responses has compared, masked, accepted and left out.</summary>
-    /// <remarks><see cref="SweepOptions.OnSummary"/> gets the same summary, and does not depend on this very list.</remarks>
-    /// <param name="points">What the sweep has returned.</param>
-    /// <exception cref="ArgumentException">The list is not the result of a sweep that observes the connections.</exception>
-    public static SweepSummary GetSweepSummary(this IReadOnlyList<string> points)
-    {
-        if (points is not SweptPoints swept)
-        {
-            throw new ArgumentException("The list is not the result of a sweep that observes the connections.", nameof(points));
-        }
-
-        return swept.Summary;
-    }
-
     /// <summary>Begins a sweep whose actions get a value, such as an id or a client that is logged in.</summary>
     /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
     /// <typeparam name="TValue">What the actions get.</typeparam>
@@ -67,9 +53,9 @@ public static class SweepExtensions
     /// <param name="invariant">Throws while the data is inconsistent, for example with an assertion. It is called repeatedly.</param>
     /// <param name="options">Default: crash at all points.</param>
     /// <param name="cancellationToken">Cancels the sweep.</param>
-    /// <returns>The points that were tried.</returns>
+    /// <returns>The summary, which is also the list of the points that were tried.</returns>
     /// <exception cref="SweepException">A point breaks the invariant, the action passes none, or other ones each time.</exception>
-    public static Task<IReadOnlyList<string>> SweepAsync<TSpec>(
+    public static Task<SweepSummary> SweepAsync<TSpec>(
         this TopologyFixture<TSpec> fixture,
         Instance application,
         Func<CancellationToken, Task> action,
@@ -89,9 +75,9 @@ public static class SweepExtensions
     /// <param name="action">Makes the application work. It returns the response, or throws when the caller gets an error.</param>
     /// <param name="options">Default: crash at all points, and compare all data.</param>
     /// <param name="cancellationToken">Cancels the sweep.</param>
-    /// <returns>The points that were tried.</returns>
+    /// <returns>The summary, which is also the list of the points that were tried.</returns>
     /// <exception cref="SweepException">A point has a wrong result, or the undisturbed runs change nothing or disagree.</exception>
-    public static Task<IReadOnlyList<string>> SweepAsync<TSpec>(
+    public static Task<SweepSummary> SweepAsync<TSpec>(
         this TopologyFixture<TSpec> fixture,
         Instance application,
         Func<CancellationToken, Task> action,
@@ -101,7 +87,7 @@ public static class SweepExtensions
         FixtureSweeps.CrashAsync(fixture, application, action, invariant: null, options, cancellationToken);
 
     /// <summary>Crashes an application at each effect of an action that returns its response, without an invariant.</summary>
-    public static Task<IReadOnlyList<string>> SweepAsync<TSpec, TResult>(
+    public static Task<SweepSummary> SweepAsync<TSpec, TResult>(
         this TopologyFixture<TSpec> fixture,
         Instance application,
         Func<CancellationToken, Task<TResult>> action,
@@ -124,10 +110,10 @@ public static class SweepExtensions
     /// The application whose responses are lost. Default: the test process, which includes a <c>WebApplicationFactory</c>.
     /// </param>
     /// <param name="cancellationToken">Cancels the sweep.</param>
-    /// <returns>The points that were tried.</returns>
+    /// <returns>The summary, which is also the list of the points that were tried.</returns>
     /// <exception cref="SweepException">A point breaks the invariant, the action has no effect, or other ones each time.</exception>
     /// <exception cref="InvalidOperationException">The fixture does not observe its connections.</exception>
-    public static Task<IReadOnlyList<string>> SweepLostResponsesAsync<TSpec>(
+    public static Task<SweepSummary> SweepLostResponsesAsync<TSpec>(
         this TopologyFixture<TSpec> fixture,
         Func<CancellationToken, Task> action,
         Func<CancellationToken, Task> invariant,
@@ -147,9 +133,9 @@ public static class SweepExtensions
     /// <param name="options">Default: all points, and compare all data.</param>
     /// <param name="application">The application whose responses are lost. Default: the test process.</param>
     /// <param name="cancellationToken">Cancels the sweep.</param>
-    /// <returns>The points that were tried.</returns>
+    /// <returns>The summary, which is also the list of the points that were tried.</returns>
     /// <exception cref="SweepException">A point has a wrong result, or the undisturbed runs change nothing or disagree.</exception>
-    public static Task<IReadOnlyList<string>> SweepLostResponsesAsync<TSpec>(
+    public static Task<SweepSummary> SweepLostResponsesAsync<TSpec>(
         this TopologyFixture<TSpec> fixture,
         Func<CancellationToken, Task> action,
         SweepOptions? options = null,
@@ -159,7 +145,7 @@ public static class SweepExtensions
         FixtureSweeps.LoseResponsesAsync(fixture, application, action, invariant: null, options, cancellationToken);
 
     /// <summary>Breaks the connection at each effect of an action that returns its response, without an invariant.</summary>
-    public static Task<IReadOnlyList<string>> SweepLostResponsesAsync<TSpec, TResult>(
+    public static Task<SweepSummary> SweepLostResponsesAsync<TSpec, TResult>(
         this TopologyFixture<TSpec> fixture,
         Func<CancellationToken, Task<TResult>> action,
         SweepOptions? options = null,

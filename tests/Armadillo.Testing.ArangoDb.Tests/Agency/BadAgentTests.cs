@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Agency;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Agency;
@@ -23,8 +25,7 @@ public sealed class BadAgentTests : IAsyncLifetime
     {
         _listener.Start();
         _serving = ServeAsync();
-        var agent = InstanceSpec.ForExternal("agent-1", "agent", new Uri($"http://{_listener.LocalEndpoint}")) with { Readiness = Condition.Tcp() };
-        _arango = await _lab.Starter.StartAsync(Lab.Agency with { Agents = 1, Authentication = false, Adjust = topology => topology with { Instances = [agent], Gates = [] } });
+        _arango = await ConnectAsync(_lab);
     }
 
     public async Task DisposeAsync()
@@ -98,6 +99,30 @@ public sealed class BadAgentTests : IAsyncLifetime
 
         Assert.Contains("longer than 64 MiB", error.Message, StringComparison.Ordinal);
         Assert.InRange(sent, 0, 150_000_000);
+    }
+
+    [Fact]
+    public async Task TimeoutMultiplier_applies_once_to_the_wait_for_a_silent_agent()
+    {
+        _answer = _ => Task.Delay(Timeout.Infinite, _end.Token);
+        await using var hurried = new Lab(timeoutMultiplier: 0.1);
+        await using var arango = await ConnectAsync(hurried);
+        var requests = new AgencyRequests(arango.Topology, arango.Agents, TimeSpan.FromMinutes(10), TimeProvider.System);
+
+        var attempt = await requests.SendDirectlyAsync("read", new JsonArray(), CancellationToken.None);
+
+        Assert.Contains("got no answer within 0.5 s", attempt.Problem, StringComparison.Ordinal);
+    }
+
+    private Task<ArangoAgency> ConnectAsync(Lab lab)
+    {
+        var agent = InstanceSpec.ForExternal("agent-1", "agent", new Uri($"http://{_listener.LocalEndpoint}"));
+        return lab.Starter.StartAsync(Lab.Agency with
+        {
+            Agents = 1,
+            Authentication = false,
+            Adjust = topology => topology with { Instances = [agent with { Readiness = Condition.Tcp() }], Gates = [] },
+        });
     }
 
     private void Answer(string body) => _answer = stream => stream.WriteAsync(Encoding.UTF8.GetBytes(

@@ -122,28 +122,19 @@ public sealed class SpecConfigurationTests
     }
 
     [Fact]
-    public void Level_2_fills_in_only_what_code_and_settings_leave_unset()
+    public void A_value_from_code_wins_over_a_setting_even_if_it_is_the_default()
     {
-        using var services = Build(("Defaults", "2"), ("ArangoDb:Cluster:ResetData", "false"));
+        using var services = Build(
+            ("ArangoDb:ResetData", "false"), ("ArangoDb:AllowListingDatabases", "false"), ("ArangoDb:Cluster:FastElections", "true"));
 
-        Assert.Equal((true, true), Apply(new SingleServerSpec()));
-        Assert.Equal((true, false), Apply(new ClusterSpec()));
-        Assert.Equal((false, false), Apply(new SingleServerSpec { AllowListingDatabases = false, ResetData = false }));
+        Assert.Equal((false, false, true), Apply(new ClusterSpec()));
+        Assert.Equal((true, true, false), Apply(new ClusterSpec { ResetData = true, AllowListingDatabases = true, FastElections = false }));
 
-        (bool, bool) Apply(ArangoSpec fromCode)
+        (bool, bool, bool) Apply(ClusterSpec fromCode)
         {
-            var spec = (ArangoSpec)SystemSettings.ApplyToServer(services, fromCode);
-            return (spec.AllowListingDatabases, spec.ResetData);
+            var spec = (ClusterSpec)SystemSettings.ApplyToServer(services, fromCode);
+            return (spec.ResetData, spec.AllowListingDatabases, spec.FastElections);
         }
-    }
-
-    [Fact]
-    public void Level_2_turns_fast_elections_off_unless_the_code_asks_for_them()
-    {
-        using var services = Build(("Defaults", "2"));
-
-        Assert.False(((ClusterSpec)SystemSettings.ApplyToServer(services, new ClusterSpec())).FastElections);
-        Assert.True(((ClusterSpec)SystemSettings.ApplyToServer(services, new ClusterSpec { FastElections = true })).FastElections);
     }
 
     private static ServiceProvider Build(params (string Key, string Value)[] keys) => Build(keys, []);

@@ -75,7 +75,7 @@ public sealed class FailurePointEffectTests
     }
 
     [Fact]
-    public async Task On_a_release_build_a_point_throws_the_released_exception_which_skips_a_test()
+    public async Task On_a_release_build_a_point_throws_an_exception_that_skips_a_test()
     {
         var options = StartupOptions.None.With("emulator.failure-tests", "false");
         await using var lab = new Lab();

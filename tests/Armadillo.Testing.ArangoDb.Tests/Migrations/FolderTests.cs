@@ -204,8 +204,7 @@ public sealed class FolderTests(MigrationServer server) : IClassFixture<Migratio
     }
 
     [Fact]
-    [Trait(Needs.Trait, Needs.Emulator)]
-    public async Task An_invalid_view_is_a_warning_on_the_emulator()
+    public async Task An_invalid_view_fails_the_start()
     {
         using var folder = new DataFolder
         {
@@ -213,9 +212,7 @@ public sealed class FolderTests(MigrationServer server) : IClassFixture<Migratio
             ["catalog.view.json"] = """{"type":"arangosearch","links":{"books":{"analyzers":["missing"]}}}""",
         };
 
-        var migrated = await server.MigrateAsync(folder.Migration);
-
-        Assert.Matches("catalog.view.json.* was not created: .*missing", Assert.Single(migrated.Warnings));
+        Assert.Matches("catalog.view.json.*missing", await server.FailAsync(folder.Migration));
     }
 
     [Fact]

@@ -125,26 +125,6 @@ public sealed class ArangoProtocolTests
         }
     }
 
-    [Theory]
-    [InlineData("after POST /_api/document/users", true, true)]
-    [InlineData("after POST /_api/document/users", false, false)]
-    [InlineData("after PUT /_api/transaction/*", true, false)]
-    public void Beside_a_stream_transaction_a_crash_point_may_have_had_another_number(string only, bool hasCommit, bool expected)
-    {
-        ProtocolRequest[] requests = [Send("POST /_api/document/users", "{}"), Send("PUT /_api/transaction/17")];
-        var effects = requests.Take(hasCommit ? 2 : 1).Select(request =>
-        {
-            var pattern = new RequestPattern("db", request.Name, request.Pattern);
-            return new RecordedEffect(new EffectId("db", request.Name, 1), pattern)
-            {
-                Request = new WireRequest(1, 1, pattern, request.Kind) { Original = request, Route = RequestRoute.Store },
-                IsCommit = request.TransactionRole == TransactionRole.Commit,
-            };
-        }).ToList();
-
-        Assert.Equal(expected, FormerPoints.MayHaveName(only, SweepPoint.ForCrashes(effects), effects, isCrash: true));
-    }
-
     [Fact]
     public void Only_the_commit_of_a_stream_transaction_is_an_effect()
     {

@@ -132,7 +132,7 @@ public sealed class ArangoSweepTests(ObservedShop shop) : IClassFixture<Observed
     }
 
     [Fact]
-    public async Task A_retry_in_the_middle_of_a_transaction_is_found_under_its_released_number()
+    public async Task A_retry_in_the_middle_of_a_transaction_is_found_under_its_number()
     {
         const string Touch = "UPDATE @key WITH { isSeen: true } IN accounts";
         var finding = await Assert.ThrowsAsync<SweepException>(() => LoseResponsesAsync(async () =>
@@ -163,22 +163,6 @@ public sealed class ArangoSweepTests(ObservedShop shop) : IClassFixture<Observed
     }
 
     [Fact]
-    public async Task A_released_name_of_a_point_that_no_longer_exists_tries_all_points()
-    {
-        var finding = await Assert.ThrowsAsync<SweepException>(() => shop.Arango.SweepLostResponsesAsync(
-            async _ =>
-            {
-                await shop.SendAsync("DELETE", $"transaction/{await shop.BeginAsync("members")}");
-                await shop.QueryAsync(Add, "a");
-                await shop.QueryAsync(Add, "b");
-            },
-            _lostResponses with { Only = "after POST /_api/transaction/begin" }));
-
-        Assert.Equal(["after POST /_api/cursor"], finding.BrokenPoints);
-        Assert.Contains("may have been renumbered. All points were tried instead.", finding.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Generated_keys_and_revisions_are_neither_a_finding_nor_a_blind_spot()
     {
         var result = await RaceAsync(async () =>
@@ -204,7 +188,7 @@ public sealed class ArangoSweepTests(ObservedShop shop) : IClassFixture<Observed
     private Task<RaceSweepResult> RaceAsync(Func<Task<object>> action) => shop.Arango.SweepRacesAsync(
         async _ => new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent($"{await action()}") }, _races);
 
-    private Task<IReadOnlyList<string>> LoseResponsesAsync(Func<Task> action) =>
+    private Task<SweepSummary> LoseResponsesAsync(Func<Task> action) =>
         shop.Arango.SweepLostResponsesAsync(_ => action(), _lostResponses);
 }
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
-using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Wire;

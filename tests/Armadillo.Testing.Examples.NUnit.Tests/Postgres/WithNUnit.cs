@@ -4,7 +4,7 @@ using NUnit.Framework;
 
 namespace Examples.Postgres.WithNUnit;
 
-public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
 #region docs/start/test-frameworks.md
 [TopologyTests, Parallelizable(ParallelScope.All)]

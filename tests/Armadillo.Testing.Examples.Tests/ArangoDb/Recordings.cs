@@ -1,6 +1,5 @@
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
-using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 
 namespace Examples.ArangoDb.Recordings;

@@ -9,7 +9,7 @@ public enum Mood
     VeryHungry,
 }
 
-public sealed class Moods() : PostgresFixture(Migration.FromSql("CREATE TYPE mood AS ENUM ('calm', 'very_hungry')"))
+public sealed class Moods() : PostgresFixture(SqlMigration.FromSql("CREATE TYPE mood AS ENUM ('calm', 'very_hungry')"))
 {
     #region docs/servers/postgres.md
     protected override PostgresSpec Configure(PostgresSpec spec) =>

@@ -2,7 +2,7 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Postgres.NamedDatabases;
 
-public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
 public sealed class BlogTests(PostgresServer server) : IClassFixture<Shop>, IDisposable
 {

@@ -1,7 +1,6 @@
 using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Recordings;
-using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 using ExampleShop;
 

@@ -139,7 +139,7 @@ public sealed class FullDiskTests
     [AllowDiskFaults]
     [ObserveConnections]
     private sealed class Till() : SystemFixture(
-        new PostgresSpec { Name = "db", Migrations = [Postgres.Migration.FromSql("CREATE TABLE sales (id integer)")] });
+        new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql("CREATE TABLE sales (id integer)")] });
 
     [AllowDiskFaults]
     private sealed class Cache : TopologyFixture<RedisSpec>;

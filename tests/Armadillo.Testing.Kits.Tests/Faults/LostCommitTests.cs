@@ -111,7 +111,7 @@ public sealed class LostCommitTests(SharedSeries<LostCommitTests.Till> shared) :
 
     [AllowLinkFaults]
     public sealed class Till() : SystemFixture(
-        new PostgresSpec { Name = "db", Migrations = [Postgres.Migration.FromSql("CREATE TABLE sales (id integer)")] });
+        new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql("CREATE TABLE sales (id integer)")] });
 
     [AllowLinkFaults]
     private sealed class LinkedCache : TopologyFixture<RedisSpec>;

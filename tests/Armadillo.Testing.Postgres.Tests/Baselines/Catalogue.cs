@@ -145,7 +145,7 @@ public class Catalogue : SystemFixture
         : base(server with
         {
             Name = "db",
-            Migrations = [Migration.FromSql(Schema)],
+            Migrations = [SqlMigration.FromSql(Schema)],
             CacheMigrations = false,
             Settings = new Dictionary<string, string>
             {

@@ -35,7 +35,7 @@ public sealed class LogicalReplicationTests : ServerTestBase
     [Fact]
     public async Task A_test_database_loses_its_slot_even_while_a_consumer_holds_it()
     {
-        await using var server = await StartAsync(_spec with { Migrations = [Migration.FromSql(Schema)] });
+        await using var server = await StartAsync(_spec with { Migrations = [SqlMigration.FromSql(Schema)] });
         var database = await server.CreateDatabaseAsync();
         await using var consumer = new LogicalReplicationConnection(database.ConnectionString);
         await consumer.Open();

@@ -98,7 +98,7 @@ public sealed class RowOrderTests
     }
 
     private sealed class Seeded(PostgresSpec server, bool restoresRowOrder)
-        : SystemFixture(server with { Name = "db", Migrations = [Migration.FromSql(Schema)] })
+        : SystemFixture(server with { Name = "db", Migrations = [SqlMigration.FromSql(Schema)] })
     {
         public bool VerifiesReset { get; init; }
 

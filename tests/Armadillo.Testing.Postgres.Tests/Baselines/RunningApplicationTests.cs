@@ -363,7 +363,7 @@ public sealed class RunningApplicationTests :
     }
 
     public class Shop(params ITopologySpec[] applications) : SystemFixture(
-        [new PostgresSpec { Name = "db", Migrations = [Migration.FromSql(Schema)] }, .. applications])
+        [new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema)] }, .. applications])
     {
         private NpgsqlConnection? _held;
 

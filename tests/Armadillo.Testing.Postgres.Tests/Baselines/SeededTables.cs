@@ -4,7 +4,7 @@ namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>Tables with so many rows that the reset undoes only the changed ones, and changes to them.</summary>
 public class SeededTables(PostgresSpec server)
-    : SystemFixture(server with { Name = "db", Superuser = true, Migrations = [Migration.FromSql(Schema)] })
+    : SystemFixture(server with { Name = "db", Superuser = true, Migrations = [SqlMigration.FromSql(Schema)] })
 {
     /// <summary>
     /// Names the transactions that wrote a row of each large table which no change touches. A reload of the table would write it again.

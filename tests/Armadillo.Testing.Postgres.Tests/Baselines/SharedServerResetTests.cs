@@ -82,7 +82,7 @@ public sealed class SharedServerResetTests : IClassFixture<SharedSeries<SharedSe
         }
     }
 
-    public sealed class SharedNotes() : PostgresFixture(Migration.FromSql("CREATE TABLE notes (text text)"))
+    public sealed class SharedNotes() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE notes (text text)"))
     {
         protected override void ConfigureServices(IServiceCollection services) =>
             services.Configure<TestOptions>(options => (options.Sharing, options.PoolSize) = (TopologySharing.EqualSpecs, 1));

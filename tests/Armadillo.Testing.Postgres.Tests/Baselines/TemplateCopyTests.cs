@@ -41,7 +41,7 @@ public sealed class TemplateCopyTests : ServerTestBase
     [Fact]
     public async Task The_first_copy_names_the_databases_that_it_shares()
     {
-        await using var server = await StartAsync(Migration.FromSql(
+        await using var server = await StartAsync(SqlMigration.FromSql(
             "CREATE TABLE orders (); CREATE DATABASE warehouse;\n\\connect postgres\nCREATE TABLE jobs ();"));
         Assert.Empty(SpecFixture.ReadWarnings(server.Topology));
 

@@ -46,5 +46,5 @@ public sealed class TerminatedSessionTests
     }
 
     private sealed class Club() : SystemFixture(
-        new PostgresSpec { Name = "db", Replicas = 1, Superuser = true, Migrations = [Migration.FromSql(Schema)] });
+        new PostgresSpec { Name = "db", Replicas = 1, Superuser = true, Migrations = [SqlMigration.FromSql(Schema)] });
 }

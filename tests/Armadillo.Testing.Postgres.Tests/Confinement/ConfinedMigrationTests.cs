@@ -61,7 +61,7 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
         ];
         foreach (var (script, action) in cases)
         {
-            await AssertRefusedAsync(Migration.FromSql(script), action);
+            await AssertRefusedAsync(SqlMigration.FromSql(script), action);
         }
     }
 
@@ -74,13 +74,13 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
         await AssertRefusedAsync(Run("DROP DATABASE test_1 WITH (FORCE)"), "run: DROP DATABASE test_1");
         await AssertRefusedAsync(Run("CREATE TABLE t (); ALTER ROLE accountant RENAME TO clerk"), "change the role accountant");
 
-        static Migration Run(string sql) => SqlMigration.FromCode("code", (connection, _) => QueryAsync(connection, sql));
+        static SqlMigration Run(string sql) => SqlMigration.FromCode("code", (connection, _) => QueryAsync(connection, sql));
     }
 
     [Fact]
     public async Task A_migration_keeps_the_rights_of_a_superuser_in_its_database_and_its_roles_are_removed()
     {
-        var script = Migration.FromSql("""
+        var script = SqlMigration.FromSql("""
             CREATE EXTENSION pg_freespacemap;
             CREATE ROLE "app's owner" BYPASSRLS;
             COMMENT ON ROLE "app's owner" IS 'owns the tables';
@@ -112,10 +112,12 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
             SELECT add_tenant('tenant');
             CREATE INDEX CONCURRENTLY ON notes (text);
             """);
-        var lookup = Migration.FromCode("lookup", async (database, _) => Assert.Equal(
-            1L,
-            await QueryAsync(
-                $"{database.ConnectionString};Database=postgres", $"SELECT count(*) FROM pg_database WHERE datname = '{database.Name}'")));
+        var lookup = SqlMigration.FromCode("lookup", async (connectionString, _) =>
+        {
+            var name = new NpgsqlConnectionStringBuilder(connectionString).Database;
+            var query = $"SELECT count(*) FROM pg_database WHERE datname = '{name}'";
+            Assert.Equal(1L, await QueryAsync($"{connectionString};Database=postgres", query));
+        });
 
         await using var fixture = CreateFixture(script, lookup);
         await fixture.StartAsync();
@@ -130,7 +132,7 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
     [Fact]
     public async Task Ordinary_SQL_with_the_names_of_shared_objects_has_its_result()
     {
-        var script = Migration.FromSql("""
+        var script = SqlMigration.FromSql("""
             CREATE TABLE role AS SELECT 1 AS id, 'admin' AS name; CREATE TABLE comment AS SELECT 1 AS id;
             CREATE TABLE parameter AS SELECT 1 AS id; CREATE TABLE database AS SELECT 1 AS id; CREATE TABLE result (v text);
             CREATE FUNCTION role_of(int) RETURNS text LANGUAGE sql AS $$
@@ -141,9 +143,10 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
             SELECT role_of(1) \gset
             INSERT INTO result VALUES (:'role_of');
             """);
-        var code = Migration.FromCode("code", async (database, token) =>
+        var code = SqlMigration.FromCode("code", async (connectionString, token) =>
         {
-            await using var command = database.DataSource.CreateCommand("SELECT role_of($1)");
+            await using var source = NpgsqlDataSource.Create(connectionString);
+            await using var command = source.CreateCommand("SELECT role_of($1)");
             command.Parameters.AddWithValue(1);
             Assert.Equal("admin", await command.ExecuteScalarAsync(token));
         });
@@ -157,18 +160,18 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
     [Fact]
     public async Task A_statement_that_would_behave_differently_inside_the_check_fails_with_the_cause()
     {
-        var routines = Migration.FromSql("""
+        var routines = SqlMigration.FromSql("""
             CREATE FUNCTION add_role(name text) RETURNS text LANGUAGE plpgsql AS
                 $$ BEGIN EXECUTE format('CREATE ROLE %I', name); RETURN 'SELECT 1'; END $$;
             CREATE FUNCTION add_quietly(name text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN PERFORM add_role(name); END $$;
             CREATE PROCEDURE add_and_commit() LANGUAGE plpgsql AS $$ BEGIN CREATE ROLE committed; COMMIT; END $$;
             SELECT add_role('result_is_not_used');
             """);
-        (Migration Migration, string Cause)[] cases =
+        (SqlMigration Migration, string Cause)[] cases =
         [
-            (Migration.FromSql("SELECT add_role('a') \\gexec"), "cannot return a result: SELECT add_role"),
-            (Migration.FromSql("SELECT add_role('a') \\gset"), "an existing server returns no result of what changes roles"),
-            (Migration.FromSql("CALL add_and_commit()"), "cannot commit or roll back: CALL add_and_commit"),
+            (SqlMigration.FromSql("SELECT add_role('a') \\gexec"), "cannot return a result: SELECT add_role"),
+            (SqlMigration.FromSql("SELECT add_role('a') \\gset"), "an existing server returns no result of what changes roles"),
+            (SqlMigration.FromSql("CALL add_and_commit()"), "cannot commit or roll back: CALL add_and_commit"),
             (Run("SELECT add_quietly(lower('A')); SELECT add_role('b')"), "cannot return a result: SELECT add_role"),
         ];
         foreach (var (migration, cause) in cases)
@@ -180,7 +183,7 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
             Assert.Contains(cause, failure.Message, StringComparison.Ordinal);
         }
 
-        static Migration Run(string sql) => SqlMigration.FromCode("code", (connection, _) => QueryAsync(connection, sql));
+        static SqlMigration Run(string sql) => SqlMigration.FromCode("code", (connection, _) => QueryAsync(connection, sql));
     }
 
     [Theory]
@@ -191,7 +194,7 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
     [InlineData("CREATE TABLE albums (); CREATE DATABASE store", false)]
     public async Task A_migration_that_names_its_database_fails_with_the_remedy(string script, bool isExisting)
     {
-        var spec = new PostgresSpec { Database = "store", Migrations = [Migration.FromSql(script)], CacheMigrations = false };
+        var spec = new PostgresSpec { Database = "store", Migrations = [SqlMigration.FromSql(script)], CacheMigrations = false };
         await using var fixture = new PostgresFixture
         {
             InitialSpec = isExisting ? spec with { ExistingServer = foreign.ConnectionString } : spec,
@@ -205,9 +208,9 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
     [Fact]
     public async Task A_migration_may_drop_and_create_its_own_database()
     {
-        await using var fixture = CreateFixture(Migration.FromCode("EF Core", async (database, token) =>
+        await using var fixture = CreateFixture(SqlMigration.FromCode("EF Core", async (connectionString, token) =>
         {
-            await using var context = new DbContext(new DbContextOptionsBuilder().UseNpgsql(database.ConnectionString).Options);
+            await using var context = new DbContext(new DbContextOptionsBuilder().UseNpgsql(connectionString).Options);
             Assert.True(await context.Database.EnsureDeletedAsync(token));
             Assert.True(await context.Database.EnsureCreatedAsync(token));
             await context.Database.ExecuteSqlRawAsync("CREATE TABLE notes AS SELECT 7", token);
@@ -221,7 +224,7 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
     [Fact]
     public async Task Parallel_runs_share_the_roles_of_their_migrations_until_the_last_one_ends()
     {
-        var migration = Migration.FromSql("""
+        var migration = SqlMigration.FromSql("""
             DO $$ BEGIN
                 IF to_regrole('anon') IS NULL THEN CREATE ROLE anon; END IF;
                 IF to_regrole('authenticator') IS NULL THEN CREATE ROLE authenticator LOGIN PASSWORD 'secret'; END IF;
@@ -249,11 +252,12 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
     public async Task What_others_change_during_a_statement_is_not_blamed_on_the_migration()
     {
         await foreign.RunAsync("CREATE ROLE leaving");
-        var migration = Migration.FromCode("waiting", async (database, token) =>
+        var migration = SqlMigration.FromCode("waiting", async (connectionString, token) =>
         {
-            await using var holder = await database.DataSource.OpenConnectionAsync(token);
+            await using var source = NpgsqlDataSource.Create(connectionString);
+            await using var holder = await source.OpenConnectionAsync(token);
             await new NpgsqlCommand("SELECT pg_advisory_lock(1)", holder).ExecuteNonQueryAsync(token);
-            var statement = QueryAsync(database.ConnectionString, "DO $$ BEGIN CREATE ROLE app; PERFORM pg_advisory_lock(1); END $$");
+            var statement = QueryAsync(connectionString, "DO $$ BEGIN CREATE ROLE app; PERFORM pg_advisory_lock(1); END $$");
             await foreign.WaitUntilAsync("SELECT EXISTS (SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted)");
             await foreign.RunAsync("DROP ROLE leaving; CREATE ROLE arriving");
             await new NpgsqlCommand("SELECT pg_advisory_unlock(1)", holder).ExecuteNonQueryAsync(token);
@@ -292,7 +296,7 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
                 ExistingServer = $"{foreign.ConnectionString};SSL Mode=VerifyCA;Root Certificate={root};Channel Binding=Require",
                 Migrations =
                 [
-                    Migration.FromSql($"CREATE TABLE sessions (ssl boolean); {Insert}"),
+                    SqlMigration.FromSql($"CREATE TABLE sessions (ssl boolean); {Insert}"),
                     SqlMigration.FromCode("code", (connection, _) => QueryAsync(connection, Insert)),
                 ],
             },
@@ -332,10 +336,10 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
         Assert.Equal("1", await QueryAsync(fixture.ConnectionString, "SELECT id::text FROM t"));
     }
 
-    private PostgresFixture CreateFixture(params Migration[] migrations) =>
+    private PostgresFixture CreateFixture(params SqlMigration[] migrations) =>
         new() { InitialSpec = new() { ExistingServer = foreign.ConnectionString, Migrations = migrations } };
 
-    private async Task AssertRefusedAsync(Migration migration, string action)
+    private async Task AssertRefusedAsync(SqlMigration migration, string action)
     {
         await using var fixture = CreateFixture(migration);
 

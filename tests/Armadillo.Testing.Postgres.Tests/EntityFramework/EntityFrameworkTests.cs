@@ -38,9 +38,9 @@ public sealed class EntityFrameworkTests(TestDatabase database) : IClassFixture<
     }
 }
 
-public sealed class Library() : PostgresFixture(Migration.FromCode("model", async (database, cancellationToken) =>
+public sealed class Library() : PostgresFixture(SqlMigration.FromCode("model", async (connectionString, cancellationToken) =>
 {
-    await using var context = new LibraryContext(new DbContextOptionsBuilder<LibraryContext>().UseNpgsql(database.ConnectionString).Options);
+    await using var context = new LibraryContext(new DbContextOptionsBuilder<LibraryContext>().UseNpgsql(connectionString).Options);
     await context.Database.EnsureCreatedAsync(cancellationToken);
 }));
 

@@ -19,7 +19,7 @@ public sealed class OwnershipTests : IAsyncLifetime
     private PostgresSpec Spec => new()
     {
         ExistingServer = _foreign.ConnectionString,
-        Migrations = [Migration.FromSql($"{CreateOwner}; CREATE TABLE orders (id int); GRANT ALL ON orders TO shop_owner")],
+        Migrations = [SqlMigration.FromSql($"{CreateOwner}; CREATE TABLE orders (id int); GRANT ALL ON orders TO shop_owner")],
     };
 
     public Task InitializeAsync() => _foreign.InitializeAsync();
@@ -148,7 +148,7 @@ public sealed class OwnershipTests : IAsyncLifetime
     [Fact]
     public async Task A_migration_that_fails_on_a_role_of_a_killed_run_names_the_database_that_keeps_the_role()
     {
-        var script = Migration.FromSql("CREATE ROLE app; CREATE TABLE orders (id int); GRANT ALL ON orders TO app");
+        var script = SqlMigration.FromSql("CREATE ROLE app; CREATE TABLE orders (id int); GRANT ALL ON orders TO app");
         var spec = Spec with { Database = "shop", Migrations = [script] };
         await using var killed = new PostgresFixture { InitialSpec = spec };
         await killed.StartAsync();

@@ -53,11 +53,11 @@ public sealed class DumpOwnerTests : ServerTestBase
     public async Task Only_the_setting_opens_a_dump_and_does_so_across_resets_although_the_cache_has_its_owners()
     {
         var spec = await CreateCachedSpecAsync(await SaveAsync(await DumpAsync(Everything)));
-        await using (var earlier = await StartAsync(spec with { OwnDumpedObjects = false }))
+        await using (var closed = await StartAsync(spec with { OwnDumpedObjects = false }))
         {
             const string Owner = "SELECT tableowner::text FROM pg_tables WHERE tablename = 'teas'";
-            Assert.Equal("postgres", await earlier.Queue.MainDatabase.ExecuteScalarAsync<string>(Owner));
-            Assert.Matches("OWNER TO postgres.*Postgres:OwnDumpedObjects.*level 2", await ExplainAsync(earlier, "TABLE teas"));
+            Assert.Equal("postgres", await closed.Queue.MainDatabase.ExecuteScalarAsync<string>(Owner));
+            Assert.Matches("OWNER TO postgres.*Postgres:OwnDumpedObjects", await ExplainAsync(closed, "TABLE teas"));
         }
 
         await using var tests = new TestSeries<TeaRoom>(() => new TeaRoom(spec));
@@ -75,7 +75,7 @@ public sealed class DumpOwnerTests : ServerTestBase
         var dump = await SaveAsync((await DumpAsync(Everything)).Replace(" postgres", " shopkeeper", StringComparison.Ordinal));
         await using var server = await StartAsync(new PostgresSpec
         {
-            Migrations = [Migration.FromSql("CREATE ROLE shopkeeper"), dump],
+            Migrations = [SqlMigration.FromSql("CREATE ROLE shopkeeper"), dump],
         });
 
         Assert.Equal(3L, await QueryAsync(server.ConnectionString, $"SET ROLE shopkeeper; {AddTea}"));
@@ -88,7 +88,7 @@ public sealed class DumpOwnerTests : ServerTestBase
         var dump = await SaveAsync((await DumpAsync(Everything)).Replace(" postgres", " shopkeeper", StringComparison.Ordinal));
         await using var server = await StartAsync(new PostgresSpec
         {
-            Migrations = [Migration.FromSql(Roles.ApplicationUserTests.Notes + "CREATE ROLE shopkeeper IN ROLE support"), dump],
+            Migrations = [SqlMigration.FromSql(Roles.ApplicationUserTests.Notes + "CREATE ROLE shopkeeper IN ROLE support"), dump],
         });
 
         Assert.Equal(1L, await QueryAsync(server.ConnectionString, Roles.ApplicationUserTests.Count));
@@ -100,8 +100,8 @@ public sealed class DumpOwnerTests : ServerTestBase
     public async Task A_test_database_has_the_objects_of_an_included_dump_from_Windows(string options)
     {
         await SaveAsync("\uFEFF" + (await DumpAsync(Everything, options.Split(' '))).ReplaceLineEndings("\r\n"));
-        var main = Migration.FromFile(await WriteFileAsync("main.sql", @"\ir dump.sql"));
-        await using var server = await StartAsync(OnSharedServer(main, Migration.FromSql("ALTER TABLE cups RENAME TO mugs")));
+        var main = SqlMigration.FromFile(await WriteFileAsync("main.sql", @"\ir dump.sql"));
+        await using var server = await StartAsync(OnSharedServer(main, SqlMigration.FromSql("ALTER TABLE cups RENAME TO mugs")));
         await using var database = await server.CreateDatabaseAsync();
 
         await database.ExecuteAsync($"{UseEverything}; TABLE mugs");
@@ -129,7 +129,7 @@ public sealed class DumpOwnerTests : ServerTestBase
     [Fact]
     public async Task The_hint_does_not_name_the_setting_where_that_would_not_help()
     {
-        var dump = Migration.FromSql(await DumpAsync(Teas + "GRANT SELECT ON cups TO PUBLIC"));
+        var dump = SqlMigration.FromSql(await DumpAsync(Teas + "GRANT SELECT ON cups TO PUBLIC"));
         await using var server = await StartAsync(OnSharedServer(dump) with { OwnDumpedObjects = false });
 
         Assert.EndsWith("Superuser = true in the PostgresSpec.", await ExplainAsync(server, "TABLE teas"), StringComparison.Ordinal);
@@ -139,7 +139,7 @@ public sealed class DumpOwnerTests : ServerTestBase
     public async Task A_row_that_looks_like_a_statement_is_none()
     {
         var dump = await DumpAsync(Teas + "INSERT INTO teas (name) VALUES ('please set role admin; thanks')");
-        await using var server = await StartAsync(OnSharedServer(Migration.FromSql(dump)));
+        await using var server = await StartAsync(OnSharedServer(SqlMigration.FromSql(dump)));
 
         Assert.Equal(1, await server.Queue.MainDatabase.ExecuteScalarAsync<long>("SELECT count(*) FROM teas"));
     }
@@ -148,8 +148,8 @@ public sealed class DumpOwnerTests : ServerTestBase
     public async Task Both_remedies_of_the_hint_cure_the_denial()
     {
         const string Guarded = Teas + "GRANT SELECT ON cups TO PUBLIC";
-        var withoutOwners = OnSharedServer(Migration.FromSql(await DumpAsync(Guarded, "--no-owner")));
-        var asSuperuser = OnSharedServer(Migration.FromSql(await DumpAsync(Guarded))) with { Superuser = true };
+        var withoutOwners = OnSharedServer(SqlMigration.FromSql(await DumpAsync(Guarded, "--no-owner")));
+        var asSuperuser = OnSharedServer(SqlMigration.FromSql(await DumpAsync(Guarded))) with { Superuser = true };
         foreach (var spec in new[] { withoutOwners, asSuperuser })
         {
             await using var server = await StartAsync(spec);
@@ -162,7 +162,7 @@ public sealed class DumpOwnerTests : ServerTestBase
     [Fact]
     public async Task A_handwritten_owner_is_named_only_for_its_own_object()
     {
-        await using var server = await StartAsync(OnSharedServer(Migration.FromSql($"""
+        await using var server = await StartAsync(OnSharedServer(SqlMigration.FromSql($"""
             {Teas} CREATE TABLE teas_sold (); REVOKE ALL ON teas_sold FROM CURRENT_USER;
             -- ALTER TABLE teas OWNER TO postgres;
             alter table if exists public.Teas
@@ -184,10 +184,10 @@ public sealed class DumpOwnerTests : ServerTestBase
         return server.OwnerHint.ExplainFailure(failure.ToString());
     }
 
-    private PostgresSpec OnSharedServer(params Migration[] migrations) =>
+    private PostgresSpec OnSharedServer(params SqlMigration[] migrations) =>
         new() { ExistingServer = _foreign.ConnectionString, Migrations = migrations };
 
-    private async Task<Migration> SaveAsync(string dump) => Migration.FromFile(await WriteFileAsync("dump.sql", dump));
+    private async Task<SqlMigration> SaveAsync(string dump) => SqlMigration.FromFile(await WriteFileAsync("dump.sql", dump));
 
     private Task<string> DumpAsync(string sql, params string[] options) =>
         _dumps.GetOrAdd(string.Join(' ', [sql, .. options]), _ => CreateDumpAsync(sql, options));

@@ -25,7 +25,7 @@ public sealed class GuessedTransactionTests : ServerTestBase
         await WriteFileAsync("db/V5__e.sql", "-- evolve-tx-off\nCALL fill();");
         await WriteFileAsync("db/seed.sql", $"SET CONSTRAINTS ALL DEFERRED; {Insert} VACUUM t;");
 
-        await using var server = await StartAsync([.. Migration.FromDirectory(Folder)]);
+        await using var server = await StartAsync([.. SqlMigration.FromDirectory(Folder)]);
         await using var database = await server.CreateDatabaseAsync();
 
         Assert.Equal("100 101 102 103 104", await database.ExecuteScalarAsync<string>("SELECT string_agg(id::text, ' ') FROM t"));

@@ -15,8 +15,8 @@ public sealed class LargeFileKeyTests : ServerTestBase
         var sql = $"COPY teas FROM stdin;\n{rows}2\tstart\n{rows}\\.\n";
         var file = await WriteFileAsync("folder/1_teas.sql", mark + sql);
 
-        var key = KeyPart.Hash(Migration.FindInputs([Migration.FromFile(file)])!);
-        var script = Assert.Single(Migration.FromDirectory(Path.GetDirectoryName(file)!)).ReadScript();
+        var key = KeyPart.Hash(Migration.FindInputs([Migration.Of(SqlMigration.FromFile(file))])!);
+        var script = Migration.Of(Assert.Single(SqlMigration.FromDirectory(Path.GetDirectoryName(file)!))).ReadScript();
 
         Assert.StartsWith(key, Hash("1_teas.sql", sql, "", "reading 2"), StringComparison.Ordinal);
         var bytes = Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(sql));

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Tests.Time;
 using Npgsql.Replication;
+using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 
 namespace Armadillo.Testing.Postgres.Tests.Migrations;
 
@@ -20,14 +21,14 @@ public sealed class MigrationCacheTests : ServerTestBase
         await WriteFileAsync("include.txt", "\\ir load.txt\n");
         await WriteFileAsync("load.txt", "\\copy pets from 'pets.csv'\n");
         var scripts = await Task.WhenAll(commands.Select((command, index) => WriteFileAsync($"{index}.sql", $"{command}\n")));
-        var keys = Array.ConvertAll(scripts, script => FindKey(Migration.FromFile(script)));
+        var keys = Array.ConvertAll(scripts, script => FindKey(SqlMigration.FromFile(script)));
 
         await WriteFileAsync("pets of today.csv", "armadillo\n");
         await WriteFileAsync("pets.csv", "armadillo\n");
 
-        Assert.All(scripts, (script, index) => AssertMissesCache(keys[index], FindKey(Migration.FromFile(script))));
-        var table = Migration.FromSql("CREATE TABLE pets (name text)");
-        await using var server = await StartAsync([table, .. scripts.Select(Migration.FromFile)]);
+        Assert.All(scripts, (script, index) => AssertMissesCache(keys[index], FindKey(SqlMigration.FromFile(script))));
+        var table = SqlMigration.FromSql("CREATE TABLE pets (name text)");
+        await using var server = await StartAsync([table, .. scripts.Select(SqlMigration.FromFile)]);
         Assert.Equal(4, await server.Queue.MainDatabase.ExecuteScalarAsync<long>("SELECT count(*) FROM pets WHERE name = 'armadillo'"));
     }
 
@@ -38,7 +39,7 @@ public sealed class MigrationCacheTests : ServerTestBase
         foreach (var pet in new[] { "cat", "armadillo" })
         {
             await WriteFileAsync("pets.csv", pet + "\n");
-            await using var server = await StartAsync(await CreateCachedSpecAsync(Migration.FromFile(script)));
+            await using var server = await StartAsync(await CreateCachedSpecAsync(SqlMigration.FromFile(script)));
             await using var database = await server.CreateDatabaseAsync();
             Assert.Equal(pet, await database.ExecuteScalarAsync<string>("SELECT name FROM pets"));
         }
@@ -48,8 +49,8 @@ public sealed class MigrationCacheTests : ServerTestBase
     public void Code_is_cached_by_what_it_has_captured_at_the_start()
     {
         var seed = new Seed(10);
-        var migration = Migration.FromCode(
-            "seed", (database, token) => database.ExecuteAsync($"CREATE TABLE t AS SELECT {seed.Rows} n", cancellationToken: token));
+        var migration = SqlMigration.FromCode(
+            "seed", (connectionString, _) => QueryAsync(connectionString, $"CREATE TABLE t AS SELECT {seed.Rows} n"));
         var before = FindKey(migration);
 
         seed = new Seed(1000);
@@ -62,11 +63,11 @@ public sealed class MigrationCacheTests : ServerTestBase
     {
         AssertMissesCache(FindKey(CreateTable("posts")), FindKey(CreateTable("orders")));
 
-        static Migration CreateTable(string name)
+        static SqlMigration CreateTable(string name)
         {
             Func<string> quote = () => $"\"{name}\"";
-            return Migration.FromCode(
-                "table", (database, token) => database.ExecuteAsync($"CREATE TABLE {quote()} (id integer)", cancellationToken: token));
+            return SqlMigration.FromCode(
+                "table", (connectionString, _) => QueryAsync(connectionString, $"CREATE TABLE {quote()} (id integer)"));
         }
     }
 
@@ -75,7 +76,7 @@ public sealed class MigrationCacheTests : ServerTestBase
     {
         using var stream = new MemoryStream();
 
-        Assert.Null(Migration.FindInputs([Migration.FromCode("seed", (_, token) => stream.FlushAsync(token))]));
+        Assert.Null(FindInputs([SqlMigration.FromCode("seed", (_, token) => stream.FlushAsync(token))]));
     }
 
     [Fact]
@@ -83,7 +84,7 @@ public sealed class MigrationCacheTests : ServerTestBase
     {
         var file = await WriteFileAsync("a.sql", "\uFEFFSELECT 'é';\r\n");
 
-        var inputs = Migration.FindInputs([Migration.FromFile(file), Migration.FromSql("SELECT 2")]);
+        var inputs = FindInputs([SqlMigration.FromFile(file), SqlMigration.FromSql("SELECT 2")]);
 
         Assert.Equal(["a.sql", "SELECT 2", "SELECT 'é';\r\n", "SELECT 2", ""], inputs);
     }
@@ -91,17 +92,17 @@ public sealed class MigrationCacheTests : ServerTestBase
     [Fact]
     public async Task Files_of_the_same_name_in_another_order_have_other_inputs()
     {
-        var one = Migration.FromFile(await WriteFileAsync("1/up.sql", "SELECT 1"));
-        var two = Migration.FromFile(await WriteFileAsync("2/up.sql", "SELECT 2"));
+        var one = SqlMigration.FromFile(await WriteFileAsync("1/up.sql", "SELECT 1"));
+        var two = SqlMigration.FromFile(await WriteFileAsync("2/up.sql", "SELECT 2"));
 
-        Assert.NotEqual(Migration.FindInputs([one, two, one]), Migration.FindInputs([one, two, two]));
+        Assert.NotEqual(FindInputs([one, two, one]), FindInputs([one, two, two]));
     }
 
     [Fact]
     public async Task The_cache_can_be_switched_off()
     {
         var runs = 0;
-        var migration = Migration.FromCode("count", (_, _) => Task.FromResult(runs++));
+        var migration = SqlMigration.FromCode("count", (_, _) => Task.FromResult(runs++));
 
         for (var start = 0; start < 2; start++)
         {
@@ -117,10 +118,10 @@ public sealed class MigrationCacheTests : ServerTestBase
     public async Task Migrations_run_again_only_after_a_change_or_damage_and_logical_replication_works_with_new_and_cached_data()
     {
         var runs = 0;
-        var migration = Migration.FromCode("count", (database, token) =>
+        var migration = SqlMigration.FromCode("count", (connectionString, _) =>
         {
             runs++;
-            return database.ExecuteAsync("CREATE TABLE t (id integer)", cancellationToken: token);
+            return QueryAsync(connectionString, "CREATE TABLE t (id integer)");
         });
         var spec = await CreateCachedSpecAsync(migration) with { Settings = new Dictionary<string, string> { ["wal_level"] = "logical" } };
         var unmigrated = Directory.GetDirectories(Cache);
@@ -133,7 +134,8 @@ public sealed class MigrationCacheTests : ServerTestBase
         await AssertWorksAsync(spec);
         Assert.Equal(2, runs);
 
-        await using var changed = await StartAsync(spec with { Migrations = [migration, Migration.FromSql("INSERT INTO t VALUES (1)")] });
+        await using var changed = await StartAsync(
+            spec with { Migrations = [migration, SqlMigration.FromSql("INSERT INTO t VALUES (1)")] });
         Assert.Equal(3, runs);
 
         async Task AssertWorksAsync(PostgresSpec wanted)
@@ -164,7 +166,8 @@ public sealed class MigrationCacheTests : ServerTestBase
     {
         var failure = await GrowingTimeout.ThrowsAsync<TopologyStartException>(
             TimeSpan.FromSeconds(8),
-            timeout => StartAsync(new PostgresSpec { Migrations = [Migration.FromSql("SELECT pg_sleep(1000)")], StartTimeout = timeout }),
+            timeout => StartAsync(
+                new PostgresSpec { Migrations = [SqlMigration.FromSql("SELECT pg_sleep(1000)")], StartTimeout = timeout }),
             "'migrations' of topology 'postgres' was still running");
 
         Assert.Contains("raise StartTimeout", failure.Message, StringComparison.Ordinal);

@@ -23,7 +23,7 @@ public sealed class MigrationEncodingTests : ServerTestBase
         await WriteFileAsync("row.sql", "INSERT INTO t VALUES ('Łukasz');");
 
         await using var server = await StartAsync(
-            Migration.FromSql("CREATE TABLE t (name text)"),
+            SqlMigration.FromSql("CREATE TABLE t (name text)"),
             await SaveAsync("latin.sql", ComposeLatin1("é", DownPart)),
             await SaveAsync("large.sql", ComposeLarge("y")),
             await SaveAsync("mark.sql", Encoding.UTF8.GetBytes($"\uFEFF-- migrate:up\r\n\\ir row.sql\r\n{DownPart}")));
@@ -57,7 +57,7 @@ public sealed class MigrationEncodingTests : ServerTestBase
     [Fact]
     public async Task Half_of_a_surrogate_pair_is_refused()
     {
-        var failure = await Assert.ThrowsAsync<SpecException>(() => StartAsync(Migration.FromSql("SELECT 1;\nSELECT '\uD800'")));
+        var failure = await Assert.ThrowsAsync<SpecException>(() => StartAsync(SqlMigration.FromSql("SELECT 1;\nSELECT '\uD800'")));
 
         Assert.Contains("Migration 'SQL', line 2:", failure.Message, StringComparison.Ordinal);
     }
@@ -65,13 +65,13 @@ public sealed class MigrationEncodingTests : ServerTestBase
     [Fact]
     public async Task The_byte_order_mark_of_copied_data_is_an_input()
     {
-        Migration[] migrations = [Migration.FromFile(await WriteFileAsync("a.sql", "\\copy t from 'data.csv'\n"))];
+        SqlMigration[] migrations = [SqlMigration.FromFile(await WriteFileAsync("a.sql", "\\copy t from 'data.csv'\n"))];
         await WriteFileAsync("data.csv", "cat\n");
-        var before = Migration.FindInputs(migrations);
+        var before = FindInputs(migrations);
 
         await WriteFileAsync("data.csv", "\uFEFFcat\n");
 
-        Assert.NotEqual(before, Migration.FindInputs(migrations));
+        Assert.NotEqual(before, FindInputs(migrations));
     }
 
     [Fact]
@@ -99,10 +99,10 @@ public sealed class MigrationEncodingTests : ServerTestBase
             + $"INSERT INTO t SELECT max(a) || count(*) FROM r;\n{DownPart}");
     }
 
-    private async Task<Migration> SaveAsync(string name, byte[] script)
+    private async Task<SqlMigration> SaveAsync(string name, byte[] script)
     {
         await File.WriteAllBytesAsync(Path.Combine(Root, name), script);
-        return Migration.FromFile(Path.Combine(Root, name));
+        return SqlMigration.FromFile(Path.Combine(Root, name));
     }
 
     private async Task RunAsync(byte[] script) => await (await StartAsync(await SaveAsync("a.sql", script))).DisposeAsync();

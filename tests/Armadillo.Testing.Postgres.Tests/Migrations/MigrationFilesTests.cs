@@ -35,7 +35,7 @@ public sealed class MigrationFilesTests() : TestsInDirectory("armadillo-migratio
     {
         File.WriteAllText(Path.Combine(Root, "1_a.down.sql"), "DROP TABLE a");
 
-        var failure = Assert.Throws<SpecException>(() => Migration.FromDirectory(Root));
+        var failure = Assert.Throws<SpecException>(() => SqlMigration.FromDirectory(Root));
         Assert.Contains("has no migration", failure.Message, StringComparison.Ordinal);
     }
 

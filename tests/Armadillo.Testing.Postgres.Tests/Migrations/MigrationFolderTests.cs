@@ -14,7 +14,10 @@ public sealed class MigrationFolderTests : ServerTestBase
         await WriteFileAsync("db/V1__a.sql", "CREATE TABLE t (n int);");
         await WriteFileAsync("db/rows/V2__b.sql", "INSERT INTO t VALUES (1);");
 
-        var spec = new PostgresSpec { Migrations = [.. Migration.FromDirectory(Folder), .. Migration.FromDirectory($"{Folder}/rows")] };
+        var spec = new PostgresSpec
+        {
+            Migrations = [.. SqlMigration.FromDirectory(Folder), .. SqlMigration.FromDirectory($"{Folder}/rows")],
+        };
 
         Assert.Equal(["V1__a.sql", "V2__b.sql"], spec.Migrations.Select(migration => Path.GetFileName(migration.Name)));
     }
@@ -30,21 +33,21 @@ public sealed class MigrationFolderTests : ServerTestBase
             "-- migrate:up\nCREATE TEMP TABLE u ON COMMIT DROP AS TABLE shop.t;\nINSERT INTO shop.t TABLE u\n-- migrate:down\nSELECT 1/0;\n"
             + "-- migrate:up transaction:false\nVACUUM shop.t;\n-- migrate:down\n");
 
-        await using var server = await StartAsync([.. ReadFlyway("Zoë"), .. Migration.FromDirectory(Path.Combine(Root, "more"))]);
+        await using var server = await StartAsync([.. ReadFlyway("Zoë"), .. SqlMigration.FromDirectory(Path.Combine(Root, "more"))]);
 
         Assert.Equal("ZoëZoë", await server.Queue.MainDatabase.ExecuteScalarAsync<string>("SELECT string_agg(name, '') FROM shop.t"));
         Assert.Contains(server.Topology.Events.Events, item => item is Note { Text: "Order: V1__a.sql, V2__b.sql, V3__c.sql." });
         AssertMissesCache(FindKey(ReadFlyway("Zoë")), FindKey(ReadFlyway("Ann")));
 
-        Migration[] ReadFlyway(string owner) =>
+        SqlMigration[] ReadFlyway(string owner) =>
             [.. SqlMigration.FromTool(MigrationTool.Flyway, Folder, new Dictionary<string, string> { ["owner"] = owner })];
     }
 
     [Fact]
     public async Task A_script_that_leaves_changes_uncommitted_fails_the_start()
     {
-        var reader = Migration.FromFile(await WriteFileAsync("read.sql", "\\set AUTOCOMMIT off\nCREATE TABLE a (); COMMIT; TABLE a;"));
-        var writer = Migration.FromSql("\\o /dev/null\nBEGIN; CREATE TABLE t ();");
+        var reader = SqlMigration.FromFile(await WriteFileAsync("read.sql", "\\set AUTOCOMMIT off\nCREATE TABLE a (); COMMIT; TABLE a;"));
+        var writer = SqlMigration.FromSql("\\o /dev/null\nBEGIN; CREATE TABLE t ();");
 
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(reader, writer));
 
@@ -56,7 +59,7 @@ public sealed class MigrationFolderTests : ServerTestBase
     {
         await WriteFileAsync("db/V1__a.sql", "\\set ON_ERROR_STOP off\nBEGIN;\nCREATE TABLE t ();\nDROP TABLE missing;\n");
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync([.. Migration.FromDirectory(Folder)]));
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync([.. SqlMigration.FromDirectory(Folder)]));
 
         Assert.Contains("transaction is aborted", failure.Message, StringComparison.Ordinal);
     }
@@ -68,7 +71,7 @@ public sealed class MigrationFolderTests : ServerTestBase
         await WriteFileAsync("db/V2__b.sql", "");
         await WriteFileAsync("db/beforeClean.sql", "");
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync([.. Migration.FromDirectory(Folder)]));
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync([.. SqlMigration.FromDirectory(Folder)]));
 
         Assert.Matches(
             @"(?s)V1__a.sql:2: ERROR.*Supabase provides.*rules of Flyway.*Order: V1__a.sql, V2__b.sql\..*Skipped .*: beforeClean.sql",
@@ -80,7 +83,7 @@ public sealed class MigrationFolderTests : ServerTestBase
     {
         await WriteFileAsync("db/1_a.up.sql", "CREATE TABLE t ();");
         await WriteFileAsync("db/1_a.down.sql", "DROP TABLE t;");
-        var spec = await CreateCachedSpecAsync([.. Migration.FromDirectory(Folder)]);
+        var spec = await CreateCachedSpecAsync([.. SqlMigration.FromDirectory(Folder)]);
 
         for (var start = 0; start < 2; start++)
         {
@@ -102,7 +105,7 @@ public sealed class MigrationFolderTests : ServerTestBase
     [Fact]
     public async Task An_archive_of_pg_dump_is_named_as_such()
     {
-        var dump = Migration.FromFile(await WriteFileAsync("shop.dump", "PGDMP\u0001\u000e\0\u0004"));
+        var dump = SqlMigration.FromFile(await WriteFileAsync("shop.dump", "PGDMP\u0001\u000e\0\u0004"));
 
         var failure = await Assert.ThrowsAsync<SpecException>(() => StartAsync(dump));
 
@@ -117,7 +120,7 @@ public sealed class MigrationFolderTests : ServerTestBase
     {
         var file = await WriteFileAsync("a.sql", sql);
 
-        Assert.NotEqual(["a.sql", sql, ""], Migration.FindInputs([Migration.FromFile(file)]));
+        Assert.NotEqual(["a.sql", sql, ""], FindInputs([SqlMigration.FromFile(file)]));
     }
 
     [Fact]
@@ -125,7 +128,7 @@ public sealed class MigrationFolderTests : ServerTestBase
     {
         var file = await WriteFileAsync("db/V1__a.sql", "SET LOCAL search_path = shop;");
 
-        Assert.NotEqual(Migration.FindInputs([Migration.FromFile(file)]), Migration.FindInputs(Migration.FromDirectory(Folder)));
+        Assert.NotEqual(FindInputs([SqlMigration.FromFile(file)]), FindInputs(SqlMigration.FromDirectory(Folder)));
     }
 
     [Theory]

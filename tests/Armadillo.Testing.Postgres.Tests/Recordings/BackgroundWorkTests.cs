@@ -1,5 +1,4 @@
 using Armadillo.Testing.Postgres.Tests.FailurePoints;
-using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Recordings;
-using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Recordings;
-using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.Postgres.Tests.Recordings;

@@ -1,6 +1,5 @@
 using Armadillo.Testing.Postgres.Tests.FailurePoints;
 using Armadillo.Testing.Recordings;
-using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.RequestFailures;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Recordings;
-using Armadillo.Testing.Recordings.Results;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.Recordings;

@@ -94,7 +94,7 @@ public sealed class ApplicationUserTests : ServerTestBase
     [Fact]
     public async Task A_migration_that_creates_the_owner_gets_advice()
     {
-        var spec = new PostgresSpec { User = "app", Migrations = [Migration.FromSql("CREATE ROLE app")] };
+        var spec = new PostgresSpec { User = "app", Migrations = [SqlMigration.FromSql("CREATE ROLE app")] };
 
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(spec));
 
@@ -104,14 +104,14 @@ public sealed class ApplicationUserTests : ServerTestBase
     [Fact]
     public async Task The_second_run_of_a_code_migration_knows_the_new_types_and_reserves_its_own_IDs()
     {
-        var seed = Migration.FromCode("tags", async (database, cancellationToken) =>
+        var seed = SqlMigration.FromCode("tags", async (connectionString, cancellationToken) =>
         {
-            await using var connection = new NpgsqlConnection(database.ConnectionString);
+            await using var connection = new NpgsqlConnection(connectionString);
             await connection.OpenAsync(cancellationToken);
             await using var insert = new NpgsqlCommand("INSERT INTO tags VALUES ($1)", connection);
             insert.Parameters.Add(new NpgsqlParameter { Value = new Dictionary<string, string> { ["kind"] = "tea" } });
             await insert.ExecuteNonQueryAsync(cancellationToken);
-            await using var catalog = new Catalog(database.ConnectionString);
+            await using var catalog = new Catalog(connectionString);
             catalog.AddRange(new Product(), new Product());
             await catalog.SaveChangesAsync(cancellationToken);
         });
@@ -194,7 +194,7 @@ public sealed class ApplicationUserTests : ServerTestBase
     private static PostgresSpec CreateSpec(string sql) => new()
     {
         ApplicationUser = "Shop's app",
-        Migrations = [Migration.FromSql(Notes), Migration.FromSql(sql)],
+        Migrations = [SqlMigration.FromSql(Notes), SqlMigration.FromSql(sql)],
     };
 
     private sealed class Catalog(string connectionString) : DbContext

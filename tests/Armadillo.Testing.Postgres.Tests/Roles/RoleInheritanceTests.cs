@@ -11,7 +11,7 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
     {
         Migrations =
         [
-            Migration.FromSql(Notes + """
+            SqlMigration.FromSql(Notes + """
                 CREATE ROLE migrator; CREATE TABLE ledger (); ALTER TABLE ledger OWNER TO migrator;
                 CREATE ROLE readers; GRANT SELECT ON ledger TO readers; GRANT readers TO CURRENT_USER;
                 CREATE TABLE owned (); ALTER TABLE owned ENABLE ROW LEVEL SECURITY; CREATE POLICY nothing ON owned USING (false);
@@ -42,7 +42,7 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
         {
             Migrations =
             [
-                Migration.FromSql(Notes + """
+                SqlMigration.FromSql(Notes + """
                     CREATE TABLE closed (); ALTER TABLE closed ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
                     CREATE POLICY own ON closed TO support USING (true);
                     CREATE TABLE wide (); ALTER TABLE wide ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Redis.Wire;
 using Armadillo.Testing.Sweeps.Diagnoses;
 
@@ -44,7 +45,7 @@ internal sealed class Script
 
     private ActionRequest ReadSql(char action, string sql, string outcome)
     {
-        _conversations.TryAdd(action, new SqlConversation(hasBackslashEscapes: false));
+        _conversations.TryAdd(action, new SqlConversation(SqlDialect.DollarQuotes));
         var conversation = _conversations[action];
         conversation.AddStatements(sql);
         var read = conversation.EndRequest();

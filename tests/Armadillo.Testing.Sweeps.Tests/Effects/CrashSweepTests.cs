@@ -108,7 +108,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
         Assert.Matches(@"but found  written to orders \(id=\*\d\)", twice.Message);
     }
 
-    private Task<IReadOnlyList<string>> SweepAsync(string path, SweepOptions options) => shop.SweepAsync(
+    private Task<SweepSummary> SweepAsync(string path, SweepOptions options) => shop.SweepAsync(
         shop["web"],
         token => shop["web"].HttpClient.PostAsync(path, token),
         async _ =>

@@ -2,6 +2,7 @@ using System.Text;
 using Armadillo.Testing.MariaDb.Wire;
 using Armadillo.Testing.Postgres.Wire;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Protocols.Injection;
 using Armadillo.Testing.RequestFailures;
 
@@ -78,14 +79,14 @@ public sealed class FailurePointReaderTests
     [InlineData(";; A; -- B;\n C", 1, ";; A;X")]
     public void One_statement_of_a_text_is_replaced(string sql, int index, string expected) => Assert.Equal(
         expected,
-        Encoding.UTF8.GetString(SqlRewriting.ReplaceStatement(Encoding.UTF8.GetBytes(sql), hasBackslashEscapes: true, index, "X")));
+        Encoding.UTF8.GetString(SqlRewriting.ReplaceStatement(Encoding.UTF8.GetBytes(sql), SqlDialect.Backticks, index, "X")));
 
     [Theory]
     [InlineData("BEGIN NOT ATOMIC DO 1; DELETE FROM a; END")]
     [InlineData("IF 1 THEN DO 1; DELETE FROM a; END IF")]
     [InlineData("LOAD DATA LOCAL INFILE 'f' INTO TABLE b; DELETE FROM a")]
     public void A_statement_within_a_block_or_after_an_upload_is_not_replaced(string sql) => Assert.Throws<NotSupportedException>(
-        () => SqlRewriting.ReplaceStatement(Encoding.UTF8.GetBytes(sql), hasBackslashEscapes: true, 1, "X"));
+        () => SqlRewriting.ReplaceStatement(Encoding.UTF8.GetBytes(sql), SqlDialect.Backticks, 1, "X"));
 
     private static ProtocolRequest Read(ProtocolReader reader, ReadOnlySpan<byte> bytes) => reader.ReadRequest(ref bytes)!;
 

@@ -21,12 +21,11 @@ public sealed class RequestModelTests
     [InlineData("0 documents", null, 0L, null)]
     [InlineData("17", null, null, 17L)]
     [InlineData("ok", null, null, null)]
-    public void The_response_of_a_released_reader_gets_its_outcome_from_its_text(string text, string? error, long? rows, long? number)
+    public void A_response_gets_its_default_outcome_from_its_text(string text, string? error, long? rows, long? number)
     {
         var response = new ProtocolResponse(text);
 
         Assert.Equal((error, rows, number), (response.ErrorCode, response.RowCount, response.Number));
-        Assert.Equal(response, new ProtocolResponse("1 row") with { Text = text });
     }
 
     [Theory]
@@ -68,7 +67,7 @@ public sealed class RequestModelTests
 
     private static ProtocolRequest Read(string sql)
     {
-        var conversation = new SqlConversation(hasBackslashEscapes: true);
+        var conversation = new SqlConversation(SqlDialect.Backticks);
         conversation.AddStatements(sql);
         return conversation.EndRequest();
     }

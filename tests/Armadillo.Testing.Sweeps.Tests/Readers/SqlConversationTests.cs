@@ -26,7 +26,7 @@ public sealed class SqlConversationTests
     [InlineData("SELECT jsonb_upsert_order(jsonb_build_object('id', 1))", "Write ! SELECT jsonb_upsert_order()")]
     [InlineData("DISCARD ALL; SET search_path = shop; SAVEPOINT s", "Session DISCARD, SET, SAVEPOINT")]
     public void Statements_are_classified_by_their_words(string sql, string expected) =>
-        Assert.Equal(expected, Describe(Read(sql, hasBackslashEscapes: false)));
+        Assert.Equal(expected, Describe(Read(sql, SqlDialect.DollarQuotes)));
 
     [Theory]
     [InlineData(@"SELECT 'it\'s; DELETE FROM a', ""; DELETE"" FROM `t` # ; DELETE", "Read SELECT t")]
@@ -34,15 +34,15 @@ public sealed class SqlConversationTests
     [InlineData("SELECT 1 INTO @one FROM t LOCK IN SHARE MODE", "Write SELECT t")]
     [InlineData("start transaction with consistent snapshot", "Read BEGIN WITH SNAPSHOT")]
     public void The_dialect_with_backslashes_has_its_own_strings_and_comments(string sql, string expected) =>
-        Assert.Equal(expected, Describe(Read(sql, hasBackslashEscapes: true)));
+        Assert.Equal(expected, Describe(Read(sql, SqlDialect.Backticks)));
 
     [Fact]
     public void Statements_that_differ_only_in_their_values_have_one_pattern()
     {
-        var pattern = Read("SELECT a FROM t WHERE b IN (1, 2) AND c = 'x'", hasBackslashEscapes: true).Pattern;
+        var pattern = Read("SELECT a FROM t WHERE b IN (1, 2) AND c = 'x'", SqlDialect.Backticks).Pattern;
 
-        Assert.Equal(pattern, Read("SELECT a FROM t WHERE b IN (3)  AND c = 'y'", hasBackslashEscapes: true).Pattern);
-        Assert.NotEqual(pattern, Read("SELECT a FROM t WHERE b IN (1, 2) AND d = 'x'", hasBackslashEscapes: true).Pattern);
+        Assert.Equal(pattern, Read("SELECT a FROM t WHERE b IN (3)  AND c = 'y'", SqlDialect.Backticks).Pattern);
+        Assert.NotEqual(pattern, Read("SELECT a FROM t WHERE b IN (1, 2) AND d = 'x'", SqlDialect.Backticks).Pattern);
     }
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class SqlConversationTests
     [InlineData("CALL settle()", null)]
     public void A_footprint_is_complete_only_if_the_text_names_all_that_is_written(string sql, string? writes)
     {
-        var footprint = Read(sql, hasBackslashEscapes: false).Footprint!;
+        var footprint = Read(sql, SqlDialect.DollarQuotes).Footprint!;
 
         Assert.Equal(writes, footprint.IsComplete ? string.Join(' ', footprint.Writes) : null);
     }
@@ -83,9 +83,9 @@ public sealed class SqlConversationTests
 
     private static string Describe(ProtocolRequest request) => $"{request.Kind} {(request.MayHaveEffect ? "! " : "")}{request.Name}";
 
-    private static ProtocolRequest Read(string sql, bool hasBackslashEscapes)
+    private static ProtocolRequest Read(string sql, SqlDialect dialect)
     {
-        var conversation = new SqlConversation(hasBackslashEscapes);
+        var conversation = new SqlConversation(dialect);
         conversation.AddStatements(sql);
         return conversation.EndRequest();
     }

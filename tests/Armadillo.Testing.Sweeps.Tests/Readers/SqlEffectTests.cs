@@ -1,4 +1,5 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Tests.Readers;
@@ -28,7 +29,7 @@ public sealed class SqlEffectTests
     [InlineData("WITH a AS (INSERT INTO t VALUES (nextval('s')) RETURNING 1) SELECT pg_advisory_xact_lock(1), lo_get(7) FROM a", "")]
     [InlineData("TRUNCATE t; LISTEN a; ANALYZE t; DISCARD ALL; SET search_path = a; EXPLAIN SELECT pg_notify('a', '')", "")]
     public void Effects_without_rows_are_found_in_the_text(string sql, string expected) =>
-        Assert.Equal(expected, string.Join(", ", Read(sql, hasBackslashEscapes: false).EffectsWithoutRows));
+        Assert.Equal(expected, string.Join(", ", Read(sql, SqlDialect.DollarQuotes).EffectsWithoutRows));
 
     [Theory]
     [InlineData("CREATE OR REPLACE TABLE `a` (b int); RENAME TABLE a TO b", "CREATE TABLE, RENAME TABLE")]
@@ -39,12 +40,12 @@ public sealed class SqlEffectTests
     [InlineData("PREPARE s FROM 'DELETE FROM a'; EXECUTE s; DROP PREPARE s; SELECT 1 INTO @a; DO get_lock('a', 1)", "")]
     [InlineData("CREATE TEMPORARY TABLE a (b int); DROP TABLE a; DROP TEMPORARY TABLE IF EXISTS c", "")]
     public void The_dialect_with_backslashes_has_its_own_effects(string sql, string expected) =>
-        Assert.Equal(expected, string.Join(", ", Read(sql, hasBackslashEscapes: true).EffectsWithoutRows));
+        Assert.Equal(expected, string.Join(", ", Read(sql, SqlDialect.Backticks).EffectsWithoutRows));
 
     [Fact]
     public void Only_a_request_of_the_action_that_may_have_arrived_is_an_effect()
     {
-        var unanswered = Transcript.Log(Read("NOTIFY a", hasBackslashEscapes: false), response: null);
+        var unanswered = Transcript.Log(Read("NOTIFY a", SqlDialect.DollarQuotes), response: null);
 
         Assert.Equal([new RowlessEffect("NOTIFY a", "db")], RowlessEffects.Find([unanswered], _ => []));
         Assert.Empty(RowlessEffects.Find(
@@ -56,9 +57,9 @@ public sealed class SqlEffectTests
             _ => []));
     }
 
-    private static ProtocolRequest Read(string sql, bool hasBackslashEscapes)
+    private static ProtocolRequest Read(string sql, SqlDialect dialect)
     {
-        var conversation = new SqlConversation(hasBackslashEscapes);
+        var conversation = new SqlConversation(dialect);
         conversation.AddStatements(sql);
         return conversation.EndRequest();
     }

@@ -40,7 +40,7 @@ public sealed class SqlStatementTests
     [InlineData("SET STATEMENT max_statement_time = 1 FOR REPLACE INTO pay VALUES (1)", "OtherWrite pay []")]
     [InlineData("SET STATEMENT a = 1 FOR; DELETE; UPDATE; DELETE FROM", "")]
     public void The_reader_names_the_dialect(string sql, string expected) =>
-        Assert.Equal(expected, StatementText.OfTables(Read(sql, hasBackslashEscapes: true).Statements));
+        Assert.Equal(expected, StatementText.OfTables(Read(sql, SqlDialect.Backticks).Statements));
 
     [Fact]
     public void Each_statement_of_a_batch_has_its_operation_and_its_source()
@@ -70,7 +70,7 @@ public sealed class SqlStatementTests
     [Fact]
     public void What_is_missing_of_a_statement_is_unknown()
     {
-        var conversation = new SqlConversation(hasBackslashEscapes: false);
+        var conversation = new SqlConversation(SqlDialect.DollarQuotes);
         conversation.AddPreparedStatements(
             "UPDATE t SET a = $1, b = $2 WHERE id = 1", isTruncated: true, [new("5"), StatementValue.Unknown]);
 
@@ -82,7 +82,7 @@ public sealed class SqlStatementTests
     [Fact]
     public void A_question_mark_gets_its_value_but_reports_do_not_show_it()
     {
-        var conversation = new SqlConversation(hasBackslashEscapes: true);
+        var conversation = new SqlConversation(SqlDialect.Backticks);
         conversation.AddPreparedStatements("UPDATE t /* ? */ SET a = '?', b = ?", isTruncated: false, [new("x") { IsString = true }]);
 
         var request = conversation.EndRequest();
@@ -128,7 +128,7 @@ public sealed class SqlStatementTests
             + "INSERT INTO s.c (a, \"b\") VALUES (1, '') /* c */; DELETE FROM ONLY t, . WHERE = AND a.b. = $0 <> ? FROM \"\"";
         var pieces = Enumerable.Range(0, Sql.Length).SelectMany(cut => new[] { Sql[..cut], Sql[cut..] });
 
-        var dialect = SqlDialect.FromEscapes(hasBackslashEscapes);
+        var dialect = GetDialect(hasBackslashEscapes);
         var statements = pieces.SelectMany(piece => SqlStatements.Read(piece, isTruncated: false, dialect, parameters: []));
 
         Assert.All(statements, statement => Assert.NotNull(statement.Source));
@@ -177,12 +177,14 @@ public sealed class SqlStatementTests
         Assert.Equal(StatementOperation.Unknown, Assert.Single(request.Statements).Operation);
     }
 
-    internal static ProtocolRequest Read(string sql, bool hasBackslashEscapes = false)
+    internal static ProtocolRequest Read(string sql, SqlDialect? dialect = null)
     {
-        var conversation = new SqlConversation(hasBackslashEscapes);
+        var conversation = new SqlConversation(dialect ?? SqlDialect.DollarQuotes);
         conversation.AddStatements(sql);
         return conversation.EndRequest();
     }
+
+    private static SqlDialect GetDialect(bool hasBackslashEscapes) => hasBackslashEscapes ? SqlDialect.Backticks : SqlDialect.DollarQuotes;
 
     /// <summary>Writes a template in one of the ways that mean the same; without a generator, in the plainest.</summary>
     private sealed class SqlSpelling(bool hasBackslashEscapes, Random? random)
@@ -207,7 +209,7 @@ public sealed class SqlStatementTests
                 [':', .. var name] => Choose(name, name.ToUpperInvariant(), hasBackslashEscapes ? $"`{name}`" : $"\"{name}\""),
                 _ => Choose(word, word.ToLowerInvariant()),
             });
-            var conversation = new SqlConversation(hasBackslashEscapes);
+            var conversation = new SqlConversation(GetDialect(hasBackslashEscapes));
             conversation.AddPreparedStatements(string.Concat(words), isTruncated: false, _parameters);
             return conversation.EndRequest();
         }

@@ -108,7 +108,7 @@ public sealed class SharedQuietPeriodTests(Ledger system, TestDatabase database)
     private Task<RaceSweepResult> RaceAsync(SilenceCheck check, Func<CancellationToken, Task> action) =>
         RaceSweep.RunAsync(CreateHost(), CreateSubject(check, action, action), new RaceOptions { FreeRuns = 0 });
 
-    private Task<IReadOnlyList<string>> LoseResponsesAsync(SilenceCheck check, Func<CancellationToken, Task> action) => EffectSweep
+    private Task<SweepSummary> LoseResponsesAsync(SilenceCheck check, Func<CancellationToken, Task> action) => EffectSweep
         .RunAsync(CreateHost(), CreateSubject(check, action), new SweepOptions { RecoveryTimeout = TimeSpan.Zero }, isCrash: false);
 
     private async Task DepositAsync(CancellationToken cancellationToken)

@@ -52,7 +52,7 @@ public sealed class BlindSweepTests(Ledger system, TestDatabase database)
 
         Assert.Matches(@"but found +written to charges \(key=\*1 \(from bookings #", failure.Message);
         Assert.Empty(Assert.Single(summaries).BlindSpots);
-        Assert.Same(summaries[0], correct.GetSweepSummary());
+        Assert.Same(summaries[0], correct);
 
         async Task ChargeAsync(int seatOfRetry, CancellationToken token)
         {
@@ -78,7 +78,7 @@ public sealed class BlindSweepTests(Ledger system, TestDatabase database)
             token => database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; NOTIFY orders", cancellationToken: token),
             new SweepOptions { RecoveryTimeout = TimeSpan.Zero, Ignore = pattern is null ? [] : [pattern] });
 
-        var summary = points.GetSweepSummary();
+        var summary = points;
         Assert.Equal(count, summary.BlindSpots.Count(spot => spot.Subject.StartsWith("NOTIFY", StringComparison.Ordinal)));
         Assert.Equal(count == 1, $"{summary}".Split('\n')[0].Contains("NOTIFY orders", StringComparison.Ordinal));
     }

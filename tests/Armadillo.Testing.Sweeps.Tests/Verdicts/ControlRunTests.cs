@@ -256,8 +256,8 @@ public sealed class ApplicationControlTests(StartingShop shop) : IClassFixture<S
     {
         var points = await shop.SweepAsync(shop["web"], token => Post("/process-id", token), _options);
 
-        Assert.Equal(SweepTolerances.WorkAtStartup, points.GetSweepSummary().Tolerances);
-        Assert.Contains("bookings.seat_id", points.GetSweepSummary().Masked);
+        Assert.Equal(SweepTolerances.WorkAtStartup, points.Tolerances);
+        Assert.Contains("bookings.seat_id", points.Masked);
     }
 
     [Fact]
@@ -277,7 +277,7 @@ public sealed class ApplicationControlTests(StartingShop shop) : IClassFixture<S
     {
         var points = await shop.SweepLostResponsesAsync(token => Post("/late", token), _options, shop["web"]);
 
-        Assert.Equal(["lines", "orders"], points.GetSweepSummary().Compared);
+        Assert.Equal(["lines", "orders"], points.Compared);
     }
 
     private Task<HttpResponseMessage> Post(string path, CancellationToken token) =>

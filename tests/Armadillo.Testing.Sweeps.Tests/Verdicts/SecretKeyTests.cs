@@ -26,7 +26,7 @@ public sealed class SecretKeyTests(Stores stores)
             },
             new SweepOptions { RecoveryTimeout = TimeSpan.Zero, Output = _lines.Add });
 
-        var summary = points.GetSweepSummary();
+        var summary = points;
         AssertHidden([.. _lines, .. points, $"{summary}", .. summary.Accepted, .. summary.NotCovered]);
         Assert.Contains(points, point => point.StartsWith("after SET hook:", StringComparison.Ordinal));
         AssertHidden([.. summary.Compared, .. summary.Masked, .. summary.WrittenAgain]);

@@ -14,7 +14,7 @@ await services.GetRequiredService<IPostgresStarter>().StartAsync(new PostgresSpe
     User = args.ElementAtOrDefault(2),
     StartTimeout = TimeSpan.FromMinutes(10),
     PgBouncer = existingServer is null,
-    Migrations = [Migration.FromSql("CREATE TABLE t (id integer)")],
+    Migrations = [SqlMigration.FromSql("CREATE TABLE t (id integer)")],
 });
 Console.WriteLine("ready");
 await Task.Delay(Timeout.Infinite);

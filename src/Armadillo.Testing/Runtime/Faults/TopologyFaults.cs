@@ -6,7 +6,7 @@ using Armadillo.Testing.Links;
 namespace Armadillo.Testing.Faults;
 
 /// <summary>The faults of one topology.</summary>
-internal sealed class TopologyFaults : IFaults
+internal sealed partial class TopologyFaults : IFaults
 {
     /// <summary>Limit for every time that a fault takes.</summary>
     public static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
@@ -33,14 +33,6 @@ internal sealed class TopologyFaults : IFaults
 
     /// <inheritdoc cref="QuorumRestart.EarlyEnds"/>
     public IEnumerable<string> EarlyEnds => _restarts.EarlyEnds;
-
-    /// <summary>Returns the implementation behind the interface, for the faults that are extension methods.</summary>
-    public static TopologyFaults From(IFaults faults)
-    {
-        ArgumentNullException.ThrowIfNull(faults);
-        return faults as TopologyFaults
-            ?? throw new NotSupportedException($"This fault needs the {nameof(IFaults)} of a topology, not a {faults.GetType().Name}.");
-    }
 
     public void BeginTest()
     {
@@ -149,9 +141,10 @@ internal sealed class TopologyFaults : IFaults
             cancellationToken);
     }
 
-    /// <inheritdoc cref="Kits.KitFailoverExtensions.MoveAddressAsync"/>
     public async Task MoveAddressAsync(Instance server, Func<Task<Instance>> promoteAsync)
     {
+        ArgumentNullException.ThrowIfNull(server);
+        ArgumentNullException.ThrowIfNull(promoteAsync);
         _host.InstanceHost.Use.ThrowIfShared($"A failover of {server.Name}");
         if (_host.InstanceHost.Use.SharesData)
         {
@@ -181,9 +174,18 @@ internal sealed class TopologyFaults : IFaults
         (await ApplyAsync(request, CancellationToken.None).ConfigureAwait(false)).AllowNoEffect();
     }
 
-    /// <inheritdoc cref="Kits.KitFailoverExtensions.DisturbsLink"/>
+    public async Task KillSilentlyAsync(Instance server)
+    {
+        ArgumentNullException.ThrowIfNull(server);
+        var request = LinkFaultRequest.Of(server.Connections.Open().Responses(), "drop", "during a kill", static () => new MuteEffect());
+        (await ApplyAsync(request with { IsFailover = true }, CancellationToken.None).ConfigureAwait(false)).AllowNoEffect();
+        await server.KillAsync().ConfigureAwait(false);
+    }
+
     public bool DisturbsLink(Instance caller, Instance server)
     {
+        ArgumentNullException.ThrowIfNull(caller);
+        ArgumentNullException.ThrowIfNull(server);
         if (_links is null)
         {
             return false;

@@ -74,10 +74,9 @@ internal static class IdleWatch
     /// <summary>Returns whether a condition keeps holding for a source, or one cannot be read, and disposes the probes.</summary>
     /// <param name="sources">The probes.</param>
     /// <param name="condition">The condition.</param>
-    /// <param name="warmUpRounds">How many samples a probe may need before it shows the condition.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static async Task<bool> MayPersistAsync(
-        IReadOnlyList<WatchedProbe> sources, Func<ActivitySample, bool> condition, int warmUpRounds, CancellationToken cancellationToken)
+        IReadOnlyList<WatchedProbe> sources, Func<ActivitySample, bool> condition, CancellationToken cancellationToken)
     {
         // A server needs a moment to notice that a connection has been closed.
         const int MaxRounds = 40;
@@ -87,7 +86,7 @@ internal static class IdleWatch
             for (var round = 0; round < MaxRounds; round++)
             {
                 var samples = await Task.WhenAll(sources.Select(source => ReadAsync(source, cancellationToken))).ConfigureAwait(false);
-                if (round >= warmUpRounds && !Array.Exists(samples, sample => condition(sample) || sample.IsUnreadable))
+                if (!Array.Exists(samples, sample => condition(sample) || sample.IsUnreadable))
                 {
                     return false;
                 }

@@ -5,6 +5,8 @@ using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Readiness;
+using Armadillo.Testing.Recordings;
+using Armadillo.Testing.Recordings.Results;
 
 namespace Armadillo.Testing;
 
@@ -236,6 +238,22 @@ public sealed class Instance : IInstanceInfo
         var run = _parts.GetLiveRunOrThrow("writing a core");
         return _parts.Host.Hangs.WriteCoreDumpAsync(this, run.Process.Identity.Pid, timeout ?? _defaultCoreTimeout, cancellationToken);
     }
+
+    /// <summary>Runs an action, and returns the statements that have arrived at the instance meanwhile.</summary>
+    /// <remarks>
+    /// The queries with which a driver connects are left out, and so are the library's own. So is the background work of an application in
+    /// the test process, if its driver traces commands.
+    /// </remarks>
+    /// <param name="action">The code under test. An exception of it is passed on.</param>
+    /// <param name="options">The options. Default: the defaults of <see cref="RecordingOptions"/>.</param>
+    /// <exception cref="InvalidOperationException">The connections are not observed, or other tests use them in parallel.</exception>
+    public Task<RequestRecording> RecordRequestsAsync(Func<Task> action, RecordingOptions? options = null) =>
+        Parts.Host.Recordings.RecordAsync([this], database: null, action, options);
+
+    /// <summary>Records an action as <see cref="RecordRequestsAsync"/> does, and also returns its result.</summary>
+    /// <inheritdoc cref="RecordRequestsAsync" path="/param|/exception"/>
+    public Task<RecordedResult<T>> RecordWithResultAsync<T>(Func<Task<T>> action, RecordingOptions? options = null) =>
+        RecordedResult.KeepAsync(action, run => RecordRequestsAsync(run, options));
 
     /// <inheritdoc/>
     public override string ToString() => $"{Name} ({Role}, {State})";

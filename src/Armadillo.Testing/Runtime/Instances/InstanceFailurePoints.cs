@@ -39,8 +39,6 @@ internal sealed class InstanceFailurePoints : IRequestTarget
 
     public SecretMask Secrets => _parts.Host.Secrets;
 
-    public TestOptions TestOptions => _parts.Services.TestOptions.Value;
-
     public bool HasProtocol => _parts.Plan.Spec.CreateProtocol is not null;
 
     public string AdviceOnBypass => _parts.Plan.Spec.AllowsClientLink && !_parts.Plan.Allocation.HasClientLink
@@ -88,7 +86,7 @@ internal sealed class InstanceFailurePoints : IRequestTarget
         if (!_parts.Plan.Spec.HasFailurePoints)
         {
             throw new InvalidOperationException($"{Name} has no failure points of this kind. They need a .NET application in an "
-                + "ApplicationSpec or ApplicationFixture that references Armadillo.FailurePoints, or has ObserveActivities in its spec.");
+                + "ApplicationSpec that references Armadillo.FailurePoints, or has ObserveActivities in its spec.");
         }
 
         _parts.Host.Use.OnFailurePointSet?.Invoke();

@@ -115,8 +115,7 @@ internal interface IHangDiagnosis
 
 /// <summary>What all instances of a service container share.</summary>
 internal sealed record InstanceServices(
-    IProcessLauncher Launcher, ProgramAnswers Answers, LogFollower Logs, IOptions<ArmadilloOptions> ConfiguredOptions,
-    IOptions<TestOptions> TestOptions)
+    IProcessLauncher Launcher, ProgramAnswers Answers, LogFollower Logs, IOptions<ArmadilloOptions> ConfiguredOptions)
 {
     public ArmadilloOptions Options => ConfiguredOptions.Value;
 

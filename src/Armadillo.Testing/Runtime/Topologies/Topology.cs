@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using System.Globalization;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Recordings;
+using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.Topologies;
 
@@ -179,6 +181,22 @@ public sealed class Topology : IAsyncDisposable
         until ??= static value => value is not (null or false);
         return ValueWaits.WaitAsync(this, description, probe, until, timeout, cancellationToken);
     }
+
+    /// <summary>Runs an action, and returns the statements that have arrived at the topology's servers meanwhile.</summary>
+    /// <remarks>
+    /// The queries with which a driver connects are left out, and so are the library's own. So is the background work of an application in
+    /// the test process, if its driver traces commands.
+    /// </remarks>
+    /// <param name="action">The code under test. An exception of it is passed on.</param>
+    /// <param name="options">The options. Default: the defaults of <see cref="RecordingOptions"/>.</param>
+    /// <exception cref="InvalidOperationException">The connections are not observed, or other tests use them in parallel.</exception>
+    public Task<RequestRecording> RecordRequestsAsync(Func<Task> action, RecordingOptions? options = null) =>
+        Parts.Host.Recordings.RecordAsync(servers: null, database: null, action, options);
+
+    /// <summary>Records an action as <see cref="RecordRequestsAsync"/> does, and also returns its result.</summary>
+    /// <inheritdoc cref="RecordRequestsAsync" path="/param|/exception"/>
+    public Task<RecordedResult<T>> RecordWithResultAsync<T>(Func<Task<T>> action, RecordingOptions? options = null) =>
+        RecordedResult.KeepAsync(action, run => RecordRequestsAsync(run, options));
 
     /// <summary>
     /// Waits until the applications have finished their work. The system is idle when, for a short time, the servers have seen no write,

@@ -19,7 +19,7 @@ internal sealed class ActivitySweep(SweepHost host, Instance application, Func<C
     public static bool IsActivity(string group) =>
         group.StartsWith(Before, StringComparison.Ordinal) || group.StartsWith(After, StringComparison.Ordinal);
 
-    public async Task<IReadOnlyList<string>> RunAsync()
+    public async Task<SweepSummary> RunAsync()
     {
         application.Parts.FailurePoints.Check(Fail.Crash);
         var all = await RecordAsync().ConfigureAwait(false);
@@ -53,23 +53,32 @@ internal sealed class ActivitySweep(SweepHost host, Instance application, Func<C
             throw CreateException(broken, points.Count);
         }
 
-        WriteSummary(points);
-        return points.ConvertAll(point => point.Id);
+        var summary = Summarize(points);
+        host.Write(summary.Text);
+        options.OnSummary?.Invoke(summary);
+        return summary;
     }
 
-    private void WriteSummary(List<Point> points)
+    private SweepSummary Summarize(List<Point> points)
     {
+        var tried = points.ConvertAll(point => point.Id);
+        string[] gaps =
+        [
+            "calls without an activity, such as a COMMIT, an acknowledgement and the commands of some cache clients, and files",
+            "work without the trace id of the action, such as outbox relays and background jobs",
+            "damage that appears after the invariant has held once, such as a duplicate after a redelivery",
+        ];
         var text = new StringBuilder();
-        var heading = $"The invariant holds at {SweepText.Count(points.Count, "point")} of {application.Name}:";
-        text.AppendList(heading, points.Select(point => point.Id));
+        text.AppendList($"The invariant holds at {SweepText.Count(points.Count, "point")} of {application.Name}:", tried);
         text.AppendList(
             "Not covered, because this sweep has only activities and marked points; [ObserveConnections] and a crash sweep cover more:",
-            [
-                "calls without an activity, such as a COMMIT, an acknowledgement and the commands of some cache clients, and files",
-                "work without the trace id of the action, such as outbox relays and background jobs",
-                "damage that appears after the invariant has held once, such as a duplicate after a redelivery",
-            ]);
-        host.Write(text.ToString().TrimStart());
+            gaps);
+        return new SweepSummary
+        {
+            Tried = tried,
+            Gaps = [.. gaps.Select(gap => new SweepGap(GapKind.Points, gap))],
+            Text = host.Mask(text.ToString().TrimStart()),
+        };
     }
 
     private async Task<List<Point>> RecordAsync()

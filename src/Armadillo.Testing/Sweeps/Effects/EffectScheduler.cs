@@ -136,7 +136,7 @@ internal abstract class EffectScheduler(EffectSetting setting) : Scheduler(setti
             IsUncommitted = request is { TransactionRole: TransactionRole.Write, MayHaveEffect: false },
         };
 
-        // The released names of points count all HTTP requests with one name, inside and outside of transactions.
+        // The names of points count all HTTP requests with one name, inside and outside of transactions.
         var sharesNumbers = request.Original?.HttpTarget is not null;
         while (isUsed(id) || (sharesNumbers && isUsed(id with { IsUncommitted = !id.IsUncommitted })))
         {

@@ -121,20 +121,6 @@ internal sealed record SweepPoint(string Id, EffectId? After, IReadOnlyList<Effe
         return points;
     }
 
-    /// <summary>Returns whether <c>Only</c> names this point. Released names list the missing effects one by one, in any order.</summary>
-    public bool HasName(string only, List<RecordedEffect> effects)
-    {
-        if (Id == only || After is null || Without.Count == 0)
-        {
-            return Id == only;
-        }
-
-        var names = new PointNames(effects);
-        var start = $"after {names.Of(After)}, without ";
-        return only.StartsWith(start, StringComparison.Ordinal)
-            && only[start.Length..].Split(" and ").ToHashSet().SetEquals(Without.Select(names.Of));
-    }
-
     private static IEnumerable<SweepPoint> ForCrash(RecordedEffect effect, List<RecordedEffect> effects, PointNames names, bool isFirst)
     {
         var (id, name) = (effect.Id, names.Of(effect.Id));

@@ -40,10 +40,7 @@ public sealed record SweepOptions
     /// </summary>
     public Action<string>? Output { get; init; }
 
-    /// <summary>
-    /// Gets what a sweep that has passed has compared, masked, accepted and left out. A sweep of activities has no summary, and refuses
-    /// this option. Default: nothing.
-    /// </summary>
+    /// <summary>Gets the summary of a sweep that has passed, before the sweep returns it. Default: nothing.</summary>
     public Action<SweepSummary>? OnSummary { get; init; }
 
     /// <summary>

@@ -1,13 +1,20 @@
+using System.Collections;
 using Armadillo.Testing.Sweeps;
 
 namespace Armadillo.Testing.FailurePoints;
 
-/// <summary>What a sweep that has passed has compared, masked, accepted and left out.</summary>
-public sealed class SweepSummary
+/// <summary>
+/// What a sweep that has passed has compared, masked, accepted and left out. As a list, it has the points that were tried, or the orders of
+/// a race sweep.
+/// </summary>
+public sealed class SweepSummary : IReadOnlyList<string>
 {
     internal SweepSummary()
     {
     }
+
+    /// <summary>The number of points or orders that were tried.</summary>
+    public int Count => Tried.Count;
 
     /// <summary>The tables, and the servers of calls and messages. It is empty when an invariant decides alone.</summary>
     public IReadOnlyList<string> Compared { get; internal set; } = [];
@@ -30,6 +37,8 @@ public sealed class SweepSummary
     /// <summary>What the action writes or sends again when it is repeated. It is empty for a race of different actions.</summary>
     public IReadOnlyList<string> WrittenAgain { get; internal set; } = [];
 
+    internal IReadOnlyList<string> Tried { get; set; } = [];
+
     internal IReadOnlyList<SweepGap> Gaps { get; set; } = [];
 
     /// <summary>The shapes of the effects that the actions have had in all undisturbed runs but the first.</summary>
@@ -37,14 +46,15 @@ public sealed class SweepSummary
 
     internal string Text { get; set; } = "";
 
+    /// <summary>A point or an order that was tried, as the option <c>Only</c> takes it.</summary>
+    /// <param name="index">The position, from 0.</param>
+    public string this[int index] => Tried[index];
+
+    /// <inheritdoc/>
+    public IEnumerator<string> GetEnumerator() => Tried.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
     /// <summary>Returns the summary as the sweep writes it to the output of the test.</summary>
     public override string ToString() => Text;
-}
-
-/// <summary>The points of a sweep that has passed. The released methods return them as a plain list.</summary>
-internal sealed class SweptPoints(IEnumerable<string> points, SweepSummary summary) : List<string>(points)
-{
-    public SweepSummary Summary => summary;
-
-    public override string ToString() => summary.Text;
 }

@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Sweeps.Races;
 /// </summary>
 internal sealed class PassingReads
 {
-    /// <summary>Fewer reads cost little time as steps, and the letters of a released order count them.</summary>
+    /// <summary>Fewer reads cost little time as steps.</summary>
     private const int MinReadsPerAction = 16;
 
     private readonly RaceConflicts? _conflicts;

@@ -31,7 +31,7 @@ internal sealed record RaceStep(string Actor)
 
     public string Name => Pattern?.Name ?? "start";
 
-    /// <summary>Its part of an order. Messages and HTTP calls are in lower case, because released orders do not count them.</summary>
+    /// <summary>Its part of an order. Messages and HTTP calls are in lower case.</summary>
     public string Letter => Request is { Request.IsOutgoing: true } ? Actor.ToLowerInvariant() : Actor;
 
     public static string Format(IEnumerable<RaceStep> steps) => string.Concat(steps.Select(step => step.Letter));

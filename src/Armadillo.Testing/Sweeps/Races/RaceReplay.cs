@@ -31,29 +31,16 @@ internal sealed partial class RaceReplay(string only)
             return null;
         }
 
-        // Released orders have one letter for all the parallel requests of an action.
-        var alternatives = order[index].Alternatives;
-        var chosen = alternatives.FirstOrDefault(other => other == actor)
-            ?? alternatives.FirstOrDefault(other => other == actor[..1] || other[..1] == actor);
-        return chosen is null ? null : plan.Branch(order, index, chosen);
+        return order[index].Alternatives.Contains(actor) ? plan.Branch(order, index, actor) : null;
     }
 
     private List<string> ListLetters() => [.. Letter().Matches(only).Select(match => match.Value)];
 
     private (int Index, string? Actor) FindLetter(IReadOnlyList<RaceStep> order)
     {
-        // In released orders, messages, HTTP calls and jobs are no steps.
-        var isReleased = only.All(letter => char.IsAsciiLetterUpper(letter) && letter != RaceKnowledge.JobLetter);
-        var steps = order.Index().Where(step => !isReleased || step.Item.Request is not { Request.IsOutgoing: true }).ToList();
-        foreach (var (position, letter) in ListLetters().Index())
+        foreach (var (index, letter) in ListLetters().Index())
         {
-            if (position == steps.Count)
-            {
-                return (order.Count, letter);
-            }
-
-            var (index, step) = steps[position];
-            if (!letter.Equals(isReleased ? step.Actor[..1] : step.Actor, StringComparison.OrdinalIgnoreCase))
+            if (index == order.Count || !letter.Equals(order[index].Actor, StringComparison.OrdinalIgnoreCase))
             {
                 return (index, letter.ToUpperInvariant());
             }

@@ -216,8 +216,9 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         session.AppendVerdict(text, summary);
         AppendExceptions(text);
         AppendCoverage(text);
+        summary.Tried = [.. _tried];
         session.Publish(summary, text);
-        return new RaceSweepResult(_tried, isExhausted && session.Coverage.Gaps.Count + summary.BlindSpots.Count == 0, summary);
+        return new RaceSweepResult(isExhausted && session.Coverage.Gaps.Count + summary.BlindSpots.Count == 0, summary);
     }
 
     private static string GetReplay(string name) => $"new {nameof(RaceOptions)} {{ {nameof(RaceOptions.Only)} = {SweepText.Quote(name)} }}";

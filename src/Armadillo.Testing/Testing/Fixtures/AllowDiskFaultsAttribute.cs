@@ -1,7 +1,7 @@
 namespace Armadillo.Testing;
 
 /// <summary>
-/// Puts the data directory of each server of a fixture on a separate disk, which <see cref="DiskFaultExtensions.FillDiskAsync"/> can fill.
+/// Puts the data directory of each server of a fixture on a separate disk, which <see cref="IFaults.FillDiskAsync"/> can fill.
 /// See <see cref="LifecycleOptions.AllowDiskFaults"/>.
 /// </summary>
 /// <remarks>

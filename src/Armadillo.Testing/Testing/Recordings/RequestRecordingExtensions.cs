@@ -1,5 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Recordings;
+using Armadillo.Testing.Recordings.Results;
 
 namespace Armadillo.Testing;
 
@@ -28,22 +29,6 @@ public static class RequestRecordingExtensions
         return target.Topology.RecordRequestsAsync(action, options);
     }
 
-    /// <summary>Runs an action, and returns the statements that have arrived at the topology's servers meanwhile.</summary>
-    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/*[not(self::summary)]"/>
-    public static Task<RequestRecording> RecordRequestsAsync(this Topology target, Func<Task> action, RecordingOptions? options = null)
-    {
-        ArgumentNullException.ThrowIfNull(target);
-        return target.Parts.Host.Recordings.RecordAsync(servers: null, database: null, action, options);
-    }
-
-    /// <summary>Runs an action, and returns the statements that have arrived at the instance meanwhile.</summary>
-    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/*[not(self::summary)]"/>
-    public static Task<RequestRecording> RecordRequestsAsync(this Instance target, Func<Task> action, RecordingOptions? options = null)
-    {
-        ArgumentNullException.ThrowIfNull(target);
-        return target.Parts.Host.Recordings.RecordAsync([target], database: null, action, options);
-    }
-
     /// <summary>
     /// Runs an action, and returns the statements that have arrived at a kit's server or database meanwhile. Tests that record their own
     /// databases still run in parallel.
@@ -60,4 +45,16 @@ public static class RequestRecordingExtensions
 
         return first.Parts.Host.Recordings.RecordAsync(servers, target.RecordedDatabase, action, options);
     }
+
+    /// <summary>Records an action as <c>RecordRequestsAsync</c> does, and also returns its result.</summary>
+    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/param|/exception"/>
+    public static Task<RecordedResult<T>> RecordWithResultAsync<T>(
+        this ITopologyFixture target, Func<Task<T>> action, RecordingOptions? options = null) =>
+        RecordedResult.KeepAsync(action, run => target.RecordRequestsAsync(run, options));
+
+    /// <summary>Records an action as <c>RecordRequestsAsync</c> does, and also returns its result.</summary>
+    /// <inheritdoc cref="RecordRequestsAsync(ITopologyFixture, Func{Task}, RecordingOptions)" path="/param|/exception"/>
+    public static Task<RecordedResult<T>> RecordWithResultAsync<T>(
+        this IRecordableResource target, Func<Task<T>> action, RecordingOptions? options = null) =>
+        RecordedResult.KeepAsync(action, run => target.RecordRequestsAsync(run, options));
 }

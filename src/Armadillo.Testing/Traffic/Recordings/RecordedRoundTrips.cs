@@ -1,6 +1,6 @@
 using Armadillo.Testing.RequestFailures;
 
-namespace Armadillo.Testing.Recordings.Results;
+namespace Armadillo.Testing.Recordings;
 
 /// <summary>Counts a recording by round trips, so that a batch or a pipeline counts once. Get one from <c>ByRoundTrip</c>.</summary>
 /// <remarks>The commands of a client that pipelines can be counted only with <see cref="RecordingOptions.DetectPipelining"/>.</remarks>

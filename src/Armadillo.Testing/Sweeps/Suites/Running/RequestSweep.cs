@@ -131,18 +131,11 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         return await LoseResponsesAsync(subject).ConfigureAwait(false);
     }
 
-    private async Task<SweepSummary> LoseResponsesAsync(SweepSubject subject)
+    private Task<SweepSummary> LoseResponsesAsync(SweepSubject subject)
     {
-        SweepSummary? summary = null;
-        var options = new SweepOptions { OnSummary = passed => summary = passed };
-        if (isQuiet)
-        {
-            // Only an application that does something by itself can repair its data later.
-            options = options with { RecoveryTimeout = TimeSpan.FromSeconds(1) };
-        }
-
-        await EffectSweep.RunAsync(host, subject, options, isCrash: false).ConfigureAwait(false);
-        return summary!;
+        // Only an application that does something by itself can repair its data later.
+        var options = isQuiet ? new SweepOptions { RecoveryTimeout = TimeSpan.FromSeconds(1) } : new SweepOptions();
+        return EffectSweep.RunAsync(host, subject, options, isCrash: false);
     }
 
     private RouteSweep ToPass(RouteSweep sweep, SweepSummary summary)

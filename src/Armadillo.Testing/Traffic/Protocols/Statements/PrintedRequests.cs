@@ -4,8 +4,8 @@ using Armadillo.Testing.Protocols.Dialects;
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>
-/// Makes statements for a reader that provides none, as those of earlier releases do. The text for reports is all there is then, so this
-/// is the only place that parses such a text and guesses its language: a command with a key, a command with documents, or SQL.
+/// Makes statements for a reader that provides none. The text for reports is all there is then, so this is the only place that parses such
+/// a text and guesses its language: a command with a key, a command with documents, or SQL.
 /// </summary>
 internal static partial class PrintedRequests
 {

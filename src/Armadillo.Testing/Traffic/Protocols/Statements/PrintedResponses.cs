@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Armadillo.Testing.Protocols;
 
-/// <summary>Fills in a response for a reader of an earlier release, which provides only the text for reports.</summary>
+/// <summary>Fills in a response for a reader that provides only the text for reports.</summary>
 internal static class PrintedResponses
 {
     private const string ErrorPrefix = "error";

@@ -41,9 +41,6 @@ public sealed record RequestStatement(StatementOperation Operation)
     /// </summary>
     public string? Shape { get; init; }
 
-    /// <summary>The <see cref="Shape"/> with options such as a sort order, for detailed recordings. Default: none.</summary>
-    public string? DetailedShape { get; init; }
-
     /// <summary>Whether the statement fetches further results of an earlier one, and so is no repetition. Default: no.</summary>
     public bool ContinuesCursor { get; init; }
 

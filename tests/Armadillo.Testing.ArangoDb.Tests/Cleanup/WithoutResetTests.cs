@@ -1,13 +1,11 @@
-using System.Net;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Tests.Fixtures;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
 using Armadillo.Testing.Tests.Baselines;
-using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.ArangoDb.Tests.Level1;
+namespace Armadillo.Testing.ArangoDb.Tests.Cleanup;
 
-/// <summary>Plain fixtures at level 1, which have the leftover check instead of a reset, and whose users cannot list databases.</summary>
+/// <summary>Fixtures that have the leftover check instead of a reset, and whose users cannot list databases.</summary>
 public sealed class WithoutResetTests
 {
     [Fact]
@@ -96,23 +94,14 @@ public sealed class WithoutResetTests
     }
 
     [Fact]
-    public async Task The_user_of_a_fresh_database_cannot_list_the_databases()
-    {
-        await using var tests = new TestSeries<OneServer>(() => new());
-
-        await tests.RunFailingAsync<TestDatabase>(async database =>
-            Assert.Equal(HttpStatusCode.Unauthorized, (await database.HttpClient.GetAsync("/_api/database")).StatusCode));
-    }
-
-    [Fact]
-    public async Task Only_a_test_that_is_refused_the_list_of_databases_is_told_the_setting_and_its_level()
+    public async Task Only_a_test_that_is_refused_the_list_of_databases_is_told_the_setting()
     {
         await using var tests = new TestSeries<OneServer>(() => new());
 
         var listing = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/database"));
         var other = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/collection"));
 
-        Assert.Matches("hint: GET /_api/database got status 401.*ArangoDb:AllowListingDatabases.*level 2", listing);
+        Assert.Matches("hint: GET /_api/database got status 401.*ArangoDb:AllowListingDatabases", listing);
         Assert.DoesNotContain("hint:", other, StringComparison.Ordinal);
     }
 
@@ -131,7 +120,8 @@ public sealed class WithoutResetTests
 
     internal class OneServer : PlainFixtureTests.OneServer
     {
-        protected override void ConfigureServices(IServiceCollection services) => base.ConfigureServices(services.UseLevel1());
+        protected override SingleServerSpec Configure(SingleServerSpec spec) =>
+            base.Configure(spec) with { ResetData = false, AllowListingDatabases = false };
     }
 
     private sealed class Seeded : OneServer
@@ -146,8 +136,7 @@ public sealed class WithoutResetTests
 
     private sealed class OneAgent : AgencyFixture
     {
-        protected override AgencySpec Configure(AgencySpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1 };
-
-        protected override void ConfigureServices(IServiceCollection services) => services.UseLevel1();
+        protected override AgencySpec Configure(AgencySpec spec) =>
+            spec with { Arangod = Lab.TestedArangod, Agents = 1, ResetData = false };
     }
 }

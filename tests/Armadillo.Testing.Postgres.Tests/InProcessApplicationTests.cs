@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Armadillo.Testing.Tests.Baselines;
 using Armadillo.Testing.WebProgram;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
@@ -9,47 +8,12 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 
-namespace Armadillo.Testing.Postgres.Tests.Level1;
+namespace Armadillo.Testing.Postgres.Tests;
 
-/// <summary>The inference finds the fixture in a field of the factory.</summary>
 [Slow]
 public sealed partial class InProcessApplicationTests
 {
     private const string Count = "SELECT count(*) FROM notes";
-
-    [Fact]
-    public async Task Every_test_finds_what_the_application_created_at_its_start()
-    {
-        await using var tests = new TestSeries<PostgresFixture>(() => new(), Level1Run.Create());
-        await using var host = new NotesHost(tests.Fixture);
-        await tests.Fixture.StartAsync();
-
-        var first = await RunAsync("INSERT INTO notes VALUES ('first')", () => LogNote(host.Logger, "of the first test"));
-        var second = await RunAsync("ALTER TABLE notes ADD author text", () => LogNote(host.Logger, "of the second test"));
-
-        // The slow reset has ended the pooled connections of the application.
-        await RunAsync("DELETE FROM notes", () => { });
-        await RunAsync("SELECT 1", () => { });
-
-        Assert.Equal("Warning notes: note of the first test", first);
-        Assert.StartsWith("Warning notes: note of the second test\n", second, StringComparison.Ordinal);
-        Assert.Contains("slow reset of postgres", second, StringComparison.Ordinal);
-
-        async Task<string> RunAsync(string change, Action log)
-        {
-            var (output, problems) = await tests.TryRunAsync(
-                async () =>
-                {
-                    Assert.Equal(1L, await host.RunAsync(Count));
-                    Assert.Equal(1L, await host.CountWithEntityFrameworkAsync());
-                    await host.RunAsync(change);
-                    log();
-                },
-                [host]);
-            Assert.Empty(problems);
-            return output;
-        }
-    }
 
     [Fact]
     public Task Without_an_adapter_the_reset_returns_to_the_captured_state()
@@ -57,20 +21,6 @@ public sealed partial class InProcessApplicationTests
         // The run of this assembly flows with the execution context.
         using var withoutAdapter = ExecutionContext.SuppressFlow();
         return Task.Run(ResetOnRequestAsync);
-    }
-
-    [Fact]
-    public async Task Two_applications_do_not_share_a_server()
-    {
-        await using var tests = new TestSeries<PostgresFixture>(() => new(), Level1Run.Create());
-        await using var other = tests.Create(() => new PostgresFixture());
-        await using var host = new NotesHost(tests.Fixture);
-        await using var otherHost = new NotesHost(other);
-
-        await tests.RunAsync(async () => Assert.Equal(1L, await host.RunAsync(Count)), [host]);
-        await tests.RunAsync(async () => Assert.Equal(1L, await otherHost.RunAsync(Count)), [otherHost]);
-
-        Assert.NotEqual(tests.Fixture.Server.Port, other.Server.Port);
     }
 
     private static async Task ResetOnRequestAsync()
@@ -86,6 +36,7 @@ public sealed partial class InProcessApplicationTests
             await host.RunAsync(change);
             await postgres.ResetAsync();
             Assert.Equal(1L, await host.RunAsync(Count));
+            Assert.Equal(1L, await host.CountWithEntityFrameworkAsync());
         }
 
         await postgres.Server.Instance.KillAsync();

@@ -1,19 +1,20 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Sweeps.Diagnoses;
 using Armadillo.Testing.Sweeps.Tests.Verdicts;
 using Armadillo.Testing.Tests.Protocols;
 
 namespace Armadillo.Testing.Sweeps.Tests.Readers;
 
-/// <summary>The readers of earlier releases give a request a text and a footprint, and no statements.</summary>
-public sealed class ReleasedReaderTests
+/// <summary>A simple reader gives a request a text and a footprint, and no statements.</summary>
+public sealed class TextOnlyReaderTests
 {
     [Theory]
     [InlineData("SELECT n FROM t WHERE id = 1", "UPDATE t SET n = # WHERE id = 1", true, "lost update of t.n", true)]
     [InlineData("SELECT `n` FROM `t` WHERE `id` = 'a'", "UPDATE `t` SET `n` = # WHERE `id` = 'a'", true, "lost update of t.n", true)]
     [InlineData("""find t { "_id" : 1 }""", """update t { "_id" : 1 } { "$set" : { "n" : # } }""", true, "lost update of t.n", false)]
     [InlineData("GET t:1", "SET t:1 #", false, "lost update of t", false)]
-    public void A_request_without_statements_keeps_its_diagnosis(string read, string write, bool dependsOnSchema, string title, bool isSql)
+    public void A_request_without_statements_gets_its_diagnosis(string read, string write, bool dependsOnSchema, string title, bool isSql)
     {
         var race = new RunTrace([Step('A', read), Step('B', read), Step('B', write, "1"), Step('A', write, "1")]);
 
@@ -63,7 +64,7 @@ public sealed class ReleasedReaderTests
     [Fact]
     public void A_reader_that_fills_in_the_parameters_itself_provides_their_values()
     {
-        var conversation = new SqlConversation(hasBackslashEscapes: false);
+        var conversation = new SqlConversation(SqlDialect.DollarQuotes);
 
         conversation.AddBoundStatements("UPDATE t SET n = @n WHERE id = @id", isTruncated: false, "-- a\nUPDATE t SET n = 5 WHERE id = 1");
 

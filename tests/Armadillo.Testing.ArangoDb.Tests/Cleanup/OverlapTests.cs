@@ -4,17 +4,16 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.TestLifetime.SetUps;
 using Armadillo.Testing.Tests.Baselines;
-using OneServer = Armadillo.Testing.ArangoDb.Tests.Level1.WithoutResetTests.OneServer;
+using OneServer = Armadillo.Testing.ArangoDb.Tests.Cleanup.WithoutResetTests.OneServer;
 
-namespace Armadillo.Testing.ArangoDb.Tests.Level1;
+namespace Armadillo.Testing.ArangoDb.Tests.Cleanup;
 
 /// <summary>The leftover check beside the set-ups and tests of other classes, on a server without a reset.</summary>
 public sealed class OverlapTests : IAsyncLifetime
 {
     private readonly TaskCompletionSource _testRuns = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private TestSeries<OneServer> Tests { get; } =
-        new(() => new(), new AssemblyRun(static _ => { }, configure: services => services.UseLevel1()));
+    private TestSeries<OneServer> Tests { get; } = new(() => new());
 
     private TestDatabase Database => Tests.Fixture.MainDatabase;
 
@@ -44,7 +43,8 @@ public sealed class OverlapTests : IAsyncLifetime
     [Fact]
     public async Task What_a_stored_client_creates_for_a_teardown_or_for_another_test_is_kept()
     {
-        var stored = Database;
+        TestDatabase stored = null!;
+        await Tests.RunAsync(() => { stored = Database; });
         var other = new ClassSeries<OneServer>(Tests, "Invoices");
         var others = DuringTestAsync(async () =>
         {
@@ -54,7 +54,7 @@ public sealed class OverlapTests : IAsyncLifetime
 
         var output = await RunTestUntilAsync(others);
 
-        Assert.Contains("which the teardown of Invoices or test 2 may have created", output, StringComparison.Ordinal);
+        Assert.Contains("which the teardown of Invoices or test 3 may have created", output, StringComparison.Ordinal);
         await AssertCollectionsAsync("archive", "notes");
         await AssertLeftoverFailsAsync();
     }
@@ -207,7 +207,11 @@ public sealed class OverlapTests : IAsyncLifetime
     public async Task In_a_sequential_run_a_set_up_whose_end_is_not_reported_excuses_nothing()
     {
         Tests.Run.SetUps.IsSequential = _ => true;
-        await new ClassSeries<OneServer>(Tests, "Plain").BeginSetUpAsync(() => Database.CreateCollectionAsync("rates"));
+        await new ClassSeries<OneServer>(Tests, "Plain").BeginSetUpAsync(async () =>
+        {
+            await Tests.Fixture.StartAsync();
+            await Database.CreateCollectionAsync("rates");
+        });
 
         await AssertLeftoverFailsAsync();
     }
@@ -223,6 +227,7 @@ public sealed class OverlapTests : IAsyncLifetime
     {
         var group = new SetUpScope(Tests.Run, parent: null, new SetUpDescription("Group", typeof(OverlapTests)));
         SetUpScope.Follow(() => group);
+        await Tests.Fixture.StartAsync();
         await Database.QueryAsync("RETURN 1");
         return group;
     }

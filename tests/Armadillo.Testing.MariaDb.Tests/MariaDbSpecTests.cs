@@ -52,7 +52,11 @@ public sealed class MariaDbSpecTests
     public async Task A_named_default_time_zone_applies_before_and_after_a_restart()
     {
         const string Query = "SELECT concat(@@time_zone, ' ', hour(from_unixtime(3600)))";
-        var spec = new MariaDbSpec { Settings = new Dictionary<string, string> { ["default_time_zone"] = "Asia/Tokyo" } };
+        var spec = new MariaDbSpec
+        {
+            Settings = new Dictionary<string, string> { ["default_time_zone"] = "Asia/Tokyo" },
+            LoadTimeZones = false,
+        };
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
         await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(spec);
         var server = topology.Instances[0];

@@ -47,7 +47,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     [Slow]
     public async Task Every_agent_gets_the_endpoints_of_all_agents()
     {
-        using var plan = await _lab.PlanAsync(_real);
+        using var plan = await _lab.PlanAsync(_real with { FastElections = true });
 
         AssertArguments(plan, "agent-2", """
             --agency.activate=true
@@ -143,7 +143,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
         var chosen = new AgencyTiming { ElectionTimeoutMax = TimeSpan.FromSeconds(2) };
 
         Assert.Equal("1 5", await GetTimeoutsAsync(real));
-        Assert.Equal("1 5", await GetTimeoutsAsync(real with { FastFailover = true, FastElections = false }));
+        Assert.Equal("1 5", await GetTimeoutsAsync(real with { FastFailover = true }));
         Assert.Equal("1 5", await GetTimeoutsAsync(new AgencySpec { Arangod = real.Arangod }));
         Assert.Equal("0.25 2", await GetTimeoutsAsync(real with { Timing = chosen }));
         Assert.Equal("0.25 1", await GetTimeoutsAsync(real with { Arangod = Arangod.Emulator() }));

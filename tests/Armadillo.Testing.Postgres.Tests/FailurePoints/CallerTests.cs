@@ -94,7 +94,7 @@ public sealed class CallerTests(SharedSeries<ObservedBank> series)
     }
 
     /// <summary>HybridCache runs a factory like this.</summary>
-    internal static Task OrderDetachedAsync(string connectionString)
+    private static Task OrderDetachedAsync(string connectionString)
     {
         using var suppressed = ExecutionContext.SuppressFlow();
         return Task.Run(async () =>

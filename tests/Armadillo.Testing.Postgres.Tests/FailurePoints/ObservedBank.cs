@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
 
 /// <summary>A server behind PgBouncer. Its table <c>traps</c> makes the writes to <c>payments</c> fail for real.</summary>
 [ObserveConnections]
-public class ObservedBank() : PostgresFixture(SqlMigration.FromSql(Schema))
+public sealed class ObservedBank() : PostgresFixture(SqlMigration.FromSql(Schema))
 {
     public const string Order = "INSERT INTO orders VALUES (1)";
     public const string Payment = "INSERT INTO payments VALUES (1)";

@@ -23,7 +23,7 @@ public interface IWireProtocol
 
     /// <summary>
     /// Whether its clients send further requests on a connection without waiting for responses, and let callers ignore responses. A
-    /// detailed recording then waits for late requests. Default: no.
+    /// recording then waits for late requests. Default: no.
     /// </summary>
     bool ClientsPipeline => false;
 

@@ -9,7 +9,7 @@ internal static class PostgresStart
     private const int Rounds = 15;
 
     /// <summary>50 tables with a key, an index and ten rows each.</summary>
-    public static Migration Tables { get; } = SqlMigration.FromSql(string.Join('\n', Enumerable.Range(1, 50).Select(n =>
+    public static SqlMigration Tables { get; } = SqlMigration.FromSql(string.Join('\n', Enumerable.Range(1, 50).Select(n =>
         $"CREATE TABLE t{n} (id integer GENERATED ALWAYS AS IDENTITY PRIMARY KEY, name text); CREATE INDEX ON t{n} (name); INSERT INTO t{n} (name) SELECT 'row ' || i FROM generate_series(1, 10) i;")));
 
     public static async Task RunAsync()

@@ -9,14 +9,14 @@ namespace ChaosRuns;
 public sealed class Agents : AgencyFixture
 {
     protected override AgencySpec Configure(AgencySpec spec) =>
-        spec with { Arangod = spec.Arangod ?? Arangod.Emulator(), ResetData = true };
+        spec with { Arangod = spec.Arangod ?? Arangod.Emulator() };
 }
 
 [AllowLinkFaults]
 public sealed class Cluster : ClusterFixture
 {
     protected override ClusterSpec Configure(ClusterSpec spec) =>
-        spec with { Arangod = spec.Arangod ?? Arangod.Emulator(), FastFailover = true, ResetData = true };
+        spec with { Arangod = spec.Arangod ?? Arangod.Emulator(), FastFailover = true };
 }
 
 public sealed class AgencyTests(Agents agents, IAgency agency, ITestOutputHelper output) : IClassFixture<Agents>

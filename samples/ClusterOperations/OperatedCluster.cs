@@ -13,6 +13,5 @@ public sealed class OperatedCluster : ClusterFixture
         DbServers = 4,
         Coordinators = 2,
         FastFailover = true,
-        ResetData = true,
     };
 }

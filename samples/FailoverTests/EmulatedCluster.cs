@@ -9,6 +9,5 @@ public sealed class EmulatedCluster : ClusterFixture
         DbServers = 3,
         Coordinators = 2,
         FastFailover = true,
-        ResetData = true,
     };
 }

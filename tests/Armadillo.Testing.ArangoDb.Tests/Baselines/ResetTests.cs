@@ -313,7 +313,7 @@ public sealed class ResetTests
 
     private sealed class WithoutReset : Shop.BasicsOnSingleServer
     {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer;
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { ResetData = false };
     }
 
     private sealed class ClusterWithoutReset : Shop.BasicsOnCluster

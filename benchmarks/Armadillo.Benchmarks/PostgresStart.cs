@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
 
 namespace Armadillo.Benchmarks;

@@ -108,8 +108,6 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         return await _data.FindWrittenAsync(primary, cancellationToken).ConfigureAwait(false);
     }
 
-    public override Task<long?> CountWritesAsync(CancellationToken cancellationToken) => WriteCounter.ReadAsync(server, cancellationToken);
-
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         using var primary = await server.ConnectToPrimaryAsync(cancellationToken).ConfigureAwait(false);

@@ -23,9 +23,6 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
 
     private string SnapshotPrefix => $"{Names.Prefix}_baseline_";
 
-    /// <summary>The counters of this server also show the work of others, and its files may not be readable.</summary>
-    public override Task<long?> CountWritesAsync(CancellationToken cancellationToken) => Task.FromResult<long?>(null);
-
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         var file = Path.Combine(StorageDirectory, "dump.sql");

@@ -80,8 +80,6 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     private IEnumerable<uint> DatabaseIds => _databases.Select(database => database.Id).Concat(_closedDatabases.Keys);
 
-    private WriteCounter Writes => field ??= new WriteCounter(Client, _databases.Exists(database => !database.IsLogged));
-
     private IEnumerable<PostgresDatabase> Databases =>
         _instances.Concat<PostgresDatabase>(server.KeptDatabases.Union(_keptDatabases)).Append(server.Queue.MainDatabase);
 
@@ -275,8 +273,6 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         CloseIdleConnections();
         NpgsqlVersions.ClearPoolsOf([server.Port, server.PooledPort ?? server.Port, .. server.Replicas.Select(replica => replica.Port)]);
     }
-
-    public override Task<long?> CountWritesAsync(CancellationToken cancellationToken) => Writes.ReadAsync(cancellationToken);
 
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {

@@ -11,7 +11,6 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// </summary>
 internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica replica) : ServerBaseline(primary.Topology, replica.Instance)
 {
-    private readonly WriteCounter _writes = new(primary.SuperuserClient);
     private List<(string Kind, string Item)> _unloggedState = [];
     private object? _run;
 
@@ -76,8 +75,6 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
             }
         }
     }
-
-    public override Task<long?> CountWritesAsync(CancellationToken cancellationToken) => _writes.ReadAsync(cancellationToken);
 
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {

@@ -102,9 +102,6 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
         return names.Select(name => CommandKinds.GetGroup(Encoding.UTF8.GetString(name))).ToHashSet();
     }
 
-    public override Task<long?> CountWritesAsync(CancellationToken cancellationToken) =>
-        WriteCounter.ReadAsync(Instance, cancellationToken);
-
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);

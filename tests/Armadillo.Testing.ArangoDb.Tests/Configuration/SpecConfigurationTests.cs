@@ -6,6 +6,8 @@ namespace Armadillo.Testing.ArangoDb.Tests.Configuration;
 
 public sealed class SpecConfigurationTests
 {
+    private const string Changelog = "CHANGELOG.md lists the settings that were removed.";
+
     [Fact]
     public void A_spec_combines_shared_settings_with_its_own()
     {
@@ -74,8 +76,8 @@ public sealed class SpecConfigurationTests
     }
 
     [Theory]
-    [InlineData("ArangoDb:DbServers", "5", "is not a setting. Did you mean 'ArangoDb:Cluster:DbServers'?")]
-    [InlineData("ArangoDb:Cluster:DbServer", "5", "is not a setting. Did you mean 'ArangoDb:Cluster:DbServers'?")]
+    [InlineData("ArangoDb:DbServers", "5", "is not a setting. Did you mean 'ArangoDb:Cluster:DbServers'? " + Changelog)]
+    [InlineData("ArangoDb:Cluster:DbServer", "5", "is not a setting. Did you mean 'ArangoDb:Cluster:DbServers'? " + Changelog)]
     [InlineData("ArangoDb:Cluster:DbServers", "many", "is 'many'; it must be a whole number.")]
     [InlineData("ArangoDb:Memory", "4GB", "is '4GB'; it must be a number of bytes such as 4294967296, 512MiB or 4GiB.")]
     [InlineData("ArangoDb:Arangod", "/no/such/arangod", "cannot be used: There is no file '/no/such/arangod'. Use the path of an arangod, the address of a running deployment, docker:IMAGE, or the word emulator.")]
@@ -117,7 +119,7 @@ public sealed class SpecConfigurationTests
         using var services = Build([], [("ARMADILLO_ARANGO", "emulator")]);
 
         Assert.Equal(
-            ["The variable ARMADILLO_ARANGO is not a setting. Did you mean ARMADILLO_ARANGOD?"],
+            [$"The variable ARMADILLO_ARANGO is not a setting. Did you mean ARMADILLO_ARANGOD? {Changelog}"],
             Assert.Throws<ConfigurationException>(() => services.GetConfiguredSpec<SingleServerSpec>()).Problems);
     }
 

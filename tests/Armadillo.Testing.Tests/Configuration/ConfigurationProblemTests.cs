@@ -81,10 +81,10 @@ public sealed class ConfigurationProblemTests : IDisposable
         var message = Assert.Throws<ConfigurationException>(() => services.GetRequiredService<ITopologyStarter>()).Message;
 
         Assert.Equal(
-            """
+            $"""
             The configuration has 3 problems:
-              - The key 'Retain' in <dir>/armadillo.json is not a setting. Did you mean 'Retention'?
-              - The variable ARMADILLO_PORT is not a setting. Did you mean ARMADILLO_PORTS?
+              - The key 'Retain' in <dir>/armadillo.json is not a setting. Did you mean 'Retention'? {Changelog}
+              - The variable ARMADILLO_PORT is not a setting. Did you mean ARMADILLO_PORTS? {Changelog}
               - The key 'TimeoutMultiplier' in <dir>/armadillo.json is 'fast'; it must be a number.
             """,
             message.Replace(_configuration.Directory, "<dir>", StringComparison.Ordinal));

@@ -101,8 +101,7 @@ public sealed class FirstUseTests : ShellRunTestBase
 
         var problems = await RunTestAsync<Orders>([], async () =>
         {
-            await fixture.StartAsync();
-            await fixture.Topology["files"].KillAsync();
+            await (await UseAsync(fixture))["files"].KillAsync();
             await fixture.StopAsync();
         }, test);
 
@@ -112,7 +111,7 @@ public sealed class FirstUseTests : ShellRunTestBase
 
     private static async Task<Topology> UseAsync(ShellFixture fixture)
     {
-        await fixture.StartAsync();
+        await fixture.StartAsync(CancellationToken.None);
         return fixture.Topology;
     }
 

@@ -2,6 +2,8 @@ namespace Armadillo.Testing.Xunit.Tests.Scenarios;
 
 public sealed class MisconfigurationTests(MisconfiguredRun run) : IClassFixture<MisconfiguredRun>
 {
+    private const string Changelog = "CHANGELOG.md lists the settings that were removed.";
+
     [Fact]
     public void Each_test_fails_with_all_configuration_errors()
     {
@@ -10,9 +12,9 @@ public sealed class MisconfigurationTests(MisconfiguredRun run) : IClassFixture<
         {
             Assert.Equal("Failed", result.Outcome);
             Assert.Contains(
-                """
+                $"""
                 The configuration has 2 problems:
-                  - The variable ARMADILLO_TIMEOUT_MULTIPLER is not a setting. Did you mean ARMADILLO_TIMEOUT_MULTIPLIER?
+                  - The variable ARMADILLO_TIMEOUT_MULTIPLER is not a setting. Did you mean ARMADILLO_TIMEOUT_MULTIPLIER? {Changelog}
                   - The variable ARMADILLO_ARANGODB__CLUSTER__DB_SERVERS is 'many'; it must be a whole number.
                 """.ReplaceLineEndings("\n"),
                 result.Message.ReplaceLineEndings("\n"),

@@ -201,7 +201,11 @@ public sealed class PostgresImageTests : ContainerTest
             StartTimeout = TimeSpan.FromMinutes(5),
             CacheDirectory = Path.Combine(Root, "cache"),
             Adjust = topology => usesCache ? topology with { Instances = [.. topology.Instances.Select(SlowDownRecovery)] } : topology,
-            Migrations = [SqlMigration.FromSql("CREATE TABLE t (id integer);\nCOPY t FROM stdin;\n42\n\\."), SqlMigration.FromFile(Path.Combine(scripts, "schema.sql"))],
+            Migrations =
+            [
+                SqlMigration.FromSql("CREATE TABLE t (id integer);\nCOPY t FROM stdin;\n42\n\\."),
+                SqlMigration.FromFile(Path.Combine(scripts, "schema.sql")),
+            ],
         };
         for (var startsLeft = usesCache ? 2 : 1; startsLeft > 0; startsLeft--)
         {

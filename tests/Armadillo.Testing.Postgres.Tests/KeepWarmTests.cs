@@ -63,7 +63,8 @@ public sealed class KeepWarmTests : IAsyncLifetime
     {
         public const string Name = "warm";
 
-        protected override PostgresSpec Configure(PostgresSpec spec) => spec with { Name = Name, Migrations = [SqlMigration.FromFile(migration)] };
+        protected override PostgresSpec Configure(PostgresSpec spec) =>
+            spec with { Name = Name, Migrations = [SqlMigration.FromFile(migration)] };
 
         protected override void ConfigureServices(IServiceCollection services) => services
             .Configure<TestOptions>(options => (options.KeepWarm, options.IsCi) = (TimeSpan.FromMinutes(5), false));

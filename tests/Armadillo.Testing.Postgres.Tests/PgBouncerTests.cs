@@ -59,7 +59,8 @@ public sealed class PgBouncerTests : ServerTestBase
     [Fact]
     public async Task Databases_work_through_PgBouncer_and_its_console_shows_them()
     {
-        await using var server = await StartAsync(new PostgresSpec { PgBouncer = true, Migrations = [SqlMigration.FromSql("CREATE TABLE t (id integer)")] });
+        await using var server = await StartAsync(
+            new PostgresSpec { PgBouncer = true, Migrations = [SqlMigration.FromSql("CREATE TABLE t (id integer)")] });
         await using var database = await server.CreateDatabaseAsync();
         await using var pooled = NpgsqlDataSource.Create(database.PooledConnectionString);
 

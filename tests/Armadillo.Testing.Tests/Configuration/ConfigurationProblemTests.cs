@@ -22,7 +22,8 @@ public sealed class ConfigurationProblemTests : IDisposable
         _configuration.WithFile("{" + string.Join(": {", names.Select(name => $"\"{name}\"")) + ": 3" + new string('}', names.Length));
 
         Assert.Equal(
-            [$"The key '{key}' in <dir>/armadillo.json is not a setting. Did you mean '{nearest}'? {Changelog}"], _configuration.GetProblems());
+            [$"The key '{key}' in <dir>/armadillo.json is not a setting. Did you mean '{nearest}'? {Changelog}"],
+            _configuration.GetProblems());
     }
 
     [Theory]

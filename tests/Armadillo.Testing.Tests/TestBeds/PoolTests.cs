@@ -58,6 +58,16 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
         Assert.Contains("has a writable static field", Assert.Single(_warnings), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_further_topology_is_refused_if_a_flag_in_another_class_skips_its_seed()
+    {
+        await _classes.BeginAsync<SeedsOnce>();
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(_classes.BeginAsync<SeedsOnce>);
+
+        Assert.Contains("remove the static flag", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(59, false)]
     [InlineData(60, true)]
@@ -237,6 +247,16 @@ public sealed class PoolTests : IAsyncLifetime, IAsyncDisposable
     }
 
     private sealed class OtherSleeper(Choices choices) : Sleeper(choices);
+
+    private sealed class SeedsOnce(Choices choices) : Sleeper(choices)
+    {
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => Task.FromResult(Seed.Target ??= Topology);
+
+        private static class Seed
+        {
+            public static Topology? Target { get; set; }
+        }
+    }
 
     private sealed class PublishingSleeper(Choices choices) : Sleeper(choices)
     {

@@ -36,8 +36,7 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
             return null;
         }
 
-        var watches = await Task.WhenAll(starter.TestBeds.Select(testBed => StartupWrites.WatchAsync(SetUpData.Of(testBed).Store
-            .GetActive(testBed.Topology)))).ConfigureAwait(false);
+        var watches = await Task.WhenAll(starter.TestBeds.Select(GetBaseline).Select(StartupWrites.WatchAsync)).ConfigureAwait(false);
         return async host =>
         {
             foreach (var (testBed, writes) in starter.TestBeds.Zip(watches))
@@ -57,8 +56,10 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
     public void Dispose() => _watch.Dispose();
 
     /// <summary>A fixture that runs the application itself has the startup in its baseline.</summary>
-    private static bool MayLoseStartup(TestBed testBed) => testBed is { SharesData: false, Options.HasOwnApplication: false }
-        && !SetUpData.Of(testBed).Store.GetActive(testBed.Topology).HasStartup;
+    private static bool MayLoseStartup(TestBed testBed) =>
+        testBed is { SharesData: false, Options.HasOwnApplication: false } && !GetBaseline(testBed).HasStartup;
+
+    private static TopologyBaseline GetBaseline(TestBed testBed) => SetUpData.Of(testBed).Store.GetActive(testBed.Topology);
 
     private Starter? FindStarter()
     {
@@ -70,13 +71,15 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
             return isFirst ? new Starter($"The test {test.Identity.DisplayName}", null, leases.ConvertAll(lease => lease.TestBed)) : null;
         }
 
-        if (SetUpScope.Current is not { SetUp: { Phase: SetUpPhase.SettingUp, OnceCalls.IsWorking: false } setUp } scope || scope.Run != _run)
+        var scope = SetUpScope.Current;
+        if (scope is not { SetUp: { Phase: SetUpPhase.SettingUp, OnceCalls.IsWorking: false } setUp } || scope.Run != _run)
         {
             return null;
         }
 
         // No other class gets the servers of a fixture that this set-up has started.
-        var shared = scope.OuterFixtures.Concat(_run.Fixtures.Where(fixture => fixture.Owners.IsSupplied)).Select(fixture => fixture.TestBed);
+        var supplied = _run.Fixtures.Where(fixture => fixture.Owners.IsSupplied);
+        var shared = scope.OuterFixtures.Concat(supplied).Select(fixture => fixture.TestBed);
         var testBeds = setUp.Servers.OpenLeases.Select(lease => lease.TestBed).Where(shared.Contains).Where(MayLoseStartup);
         return new Starter($"The set-up of {setUp.Name}", setUp, [.. testBeds]);
     }

@@ -12,23 +12,23 @@ internal sealed class SkippedSetUps
     /// <summary>The first set-up of each kind that has written something, and the first that has not.</summary>
     private readonly ConcurrentDictionary<(string Kind, bool HasWritten), Outcome> _outcomes = [];
 
-    /// <summary>Checks a set-up that has ended and those around it. Of two parallel classes, either one may begin its tests first.</summary>
+    /// <summary>Checks a set-up and those around it. Of two parallel classes, either one may begin its tests first.</summary>
     /// <param name="setUp">The set-up of a class.</param>
     /// <param name="testBeds">The servers of its tests.</param>
     /// <exception cref="InvalidOperationException">One class lacks the data of its set-up; the message has the line to write.</exception>
     public void ThrowIfSkipped(SetUp setUp, IReadOnlyList<TestBed> testBeds)
     {
         var kind = string.Join(' ', testBeds.Select(testBed => testBed.FixtureName).Order(StringComparer.Ordinal));
-        foreach (var link in setUp.Chain.Where(link => link.HasCode))
+        foreach (var current in setUp.Chain.Where(other => other.HasCode))
         {
             // The same code may have nothing to write on top of other data.
-            kind += $"\n\n{link.Code}";
-            if (!testBeds.All(testBed => AreWritesKnown(link, testBed)))
+            kind += $"\n\n{current.Code}";
+            if (!testBeds.All(testBed => AreWritesKnown(current, testBed)))
             {
                 return;
             }
 
-            var own = Describe(link, testBeds);
+            var own = Describe(current, testBeds);
             _outcomes.TryAdd((kind, own.HasWritten), own);
             if (_outcomes.TryGetValue((kind, !own.HasWritten), out var other))
             {

@@ -117,8 +117,6 @@
   items:
     - name: Glossary
       href: reference/glossary.md
-    - name: ArmadilloDefaults
-      href: reference/defaults.md
     - name: Configuration
       href: reference/configuration.md
     - name: Rules for sharing servers
@@ -139,10 +137,6 @@
       href: reference/versions.md
     - name: Measurements
       href: reference/measurements.md
-    - name: Level 1
-      href: reference/level-1.md
-    - name: Upgrading
-      href: reference/upgrading.md
     - name: Changelog
       href: ../CHANGELOG.md
 - name: Design

@@ -136,10 +136,10 @@ public sealed partial class CodeBlockTests
         var framework = code.Contains("using NUnit.Framework;", StringComparison.Ordinal) ? "" : "using Xunit;";
         var header = $"{usings} {framework}\n";
         var isWholeFile = code.Contains("using Xunit;", StringComparison.Ordinal);
-        var importsOfLevel2 = string.Concat(ImportOfLevel2().Matches(usings).Select(import => import.Value));
-        return [(isWholeFile ? importsOfLevel2 : header) + code, header + string.Join('\n', others)];
+        var imports = string.Concat(ImportOfBuild().Matches(usings).Select(import => import.Value));
+        return [(isWholeFile ? imports : header) + code, header + string.Join('\n', others)];
     }
 
     [GeneratedRegex(@"using Armadillo\.Testing(\.(FailurePoints|RequestFailures|ArangoDb|Postgres|MariaDb|MongoDb|RabbitMq|Redis))?;")]
-    private static partial Regex ImportOfLevel2();
+    private static partial Regex ImportOfBuild();
 }

@@ -45,8 +45,8 @@ public sealed partial class DocumentedSettingsTests : IDisposable
         var services = WithKits(new ServiceCollection()).Select(service => service.ImplementationInstance);
         var keys = new ConfigurationKeys([.. services.OfType<RegisteredSection>()]);
 
-        // Settings that all ArangoDB specs share are documented once, and one that has been replaced is not.
-        var expected = keys.All.Where(key => !IsInherited(key) && key.Path != "Tests:BaselineAfterStartup")
+        // Settings that all ArangoDB specs share are documented once.
+        var expected = keys.All.Where(key => !IsInherited(key))
             .Select(key => $"`{key.Path}` | `{keys.Aliases.FirstOrDefault(a => a.Path == key.Path)?.Variable ?? key.Variable}`").ToList();
 
         Assert.NotEmpty(expected);
@@ -55,18 +55,6 @@ public sealed partial class DocumentedSettingsTests : IDisposable
 
         static bool IsInherited(ConfigurationKey key) =>
             key.Path.Split(':') is ["ArangoDb", "Cluster" or "Agency", var name] && typeof(ArangoSpec).GetProperty(name) is not null;
-    }
-
-    [Fact]
-    public void Level_2_has_exactly_the_rows_of_its_page()
-    {
-        var documented = Page.Read("docs/reference/level-1.md").Text.Split('\n')
-            .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
-            .Select(line => line.Replace("`", "", StringComparison.Ordinal).Split('|', StringSplitOptions.TrimEntries))
-            .Select(cells => new LevelDefault(2, cells[1], cells[3]));
-        var rows = WithKits(new ServiceCollection()).Select(service => service.ImplementationInstance).OfType<LevelDefault>();
-
-        Assert.Equal(documented.ToHashSet(), rows.ToHashSet());
     }
 
     [Theory]
@@ -125,7 +113,6 @@ public sealed partial class DocumentedSettingsTests : IDisposable
         _ when key.Path.EndsWith("ListenAddress", StringComparison.Ordinal) => "127.0.0.1",
         _ when key.Path == nameof(ArmadilloOptions.Sweep) => "races",
         _ when key.Path == nameof(ArmadilloOptions.SweepShard) => "2/4",
-        _ when key.Path == nameof(LevelSetting.Defaults) => "2",
         _ => "10",
     };
 

@@ -24,7 +24,6 @@ public sealed class KitOutlineTests
         var code = Page.Read(page).Blocks.First().Code;
 
         Assert.Contains("using Xunit;", code, StringComparison.Ordinal);
-        Assert.Contains("<ArmadilloDefaults>2</ArmadilloDefaults>", Page.Read(page).Text, StringComparison.Ordinal);
         Assert.Contains("[Fact]", code, StringComparison.Ordinal);
     }
 

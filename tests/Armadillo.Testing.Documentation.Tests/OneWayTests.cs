@@ -44,10 +44,9 @@ public sealed partial class OneWayTests
     [GeneratedRegex(
         """
         \b( InitialSpec | CreateSpec | ProgramDirectory | Image\ =
-        | (MariaDb)?Migration\.From | BaselineApplication | BaselineAfterStartup | CaptureBaselineAsync
-        | WebApplicationFactory< | ApplicationFixture< | StartOnFirstUse
+        | BaselineApplication | CaptureBaselineAsync | WebApplicationFactory<
         | Tests:Sharing | ClassSetUps | SharesFixtures | AssemblyFixture
-        | (AllowLinkFaults|ObserveConnections|TestsShareData)\ =\ true | FailCommandAsync | MayNotBeHit | MayHaveNoEffect
+        | (AllowLinkFaults|ObserveConnections|TestsShareData)\ =\ true | FailCommandAsync
         | WithInvariant | invariant:\ (async|token|\() )
         """,
         RegexOptions.IgnorePatternWhitespace)]

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Replication;
 
 namespace Armadillo.Testing.Redis;

@@ -1,6 +1,8 @@
 using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 using Xunit;
 

@@ -13,6 +13,7 @@ public sealed class LateStartupTests(LateStartupTests.Shop shop) : IClassFixture
     [Fact]
     public async Task A_test_that_uses_it_without_its_seed_fails_with_the_line()
     {
+        await Tests.RunAsync(() => Tests.Fixture.RunApplicationAsync(ShopDatabase.Products), [Tests.Fixture], typeof(Seeding));
         using var host = await StartInTestAsync<Seeding>(ShopDatabase.Seed("tea"));
 
         await Tests.RunAsync(() => Task.CompletedTask);

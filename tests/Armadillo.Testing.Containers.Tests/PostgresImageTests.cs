@@ -266,7 +266,7 @@ public sealed class PostgresImageTests : ContainerTest
 
         // A remote engine caches nothing, but only a server that may be cached is restarted after its migrations.
         CacheMigrations = engine is not null,
-    Migrations =
+        Migrations =
         [
             SqlMigration.FromSql("CREATE TABLE t AS SELECT 42 AS id"),
             SqlMigration.FromSql("ALTER SYSTEM SET max_files_per_process = 700"),

@@ -7,6 +7,22 @@ public sealed class MSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")
     protected override string Filter => MainScenarios;
 }
 
+public sealed class HabitRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")
+{
+    protected override string Filter => "FullyQualifiedName~.Habits.";
+}
+
+public sealed class HabitTests(HabitRun run) : IClassFixture<HabitRun>
+{
+    [Fact]
+    public void A_base_class_that_starts_a_fixture_once_fails_the_next_class_with_the_line()
+    {
+        var refused = Assert.Single(run.GetResults("StartsOnce"), result => result.Outcome != "Passed");
+
+        Assert.Contains("AssemblyWideFixture(typeof(StaticShelf))", refused.Message, StringComparison.Ordinal);
+    }
+}
+
 public sealed class SweptMSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")
 {
     protected override string Filter => "FullyQualifiedName~Requiring.Has_what_it_needs";

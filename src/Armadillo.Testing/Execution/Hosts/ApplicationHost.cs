@@ -62,13 +62,6 @@ internal sealed partial class ApplicationHost
 
     public void CountRequest() => Interlocked.Increment(ref _requestCount);
 
-    /// <summary>Returns the work of the background services that are running. Ask only after the start: it resolves them.</summary>
-    public IEnumerable<Task> FindBackgroundWork()
-    {
-        var services = _host.TryGetTarget(out var host) ? host.Services.GetServices<IHostedService>() : [];
-        return services.OfType<BackgroundService>().Select(service => service.ExecuteTask).OfType<Task>().Where(work => !work.IsCompleted);
-    }
-
     /// <summary>Returns the time of a <see cref="TimeProvider"/> that replaces the system's in its services; null without one.</summary>
     public DateTimeOffset? ReadReplacedClock()
     {

@@ -61,7 +61,8 @@ internal sealed class FixtureHost(FixtureDefinition definition)
                 return;
             }
 
-            AssemblyRun = AssemblyRun.Current;
+            // MSTest calls the set-up of a class outside of the run.
+            AssemblyRun = AssemblyRun.Current ?? SetUpScope.Current?.Run;
             if (AssemblyRun is null)
             {
                 EarlyFixtures.Add(definition.Fixture, Register);

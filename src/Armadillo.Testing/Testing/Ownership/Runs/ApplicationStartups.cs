@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Hosts;
@@ -17,8 +18,8 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
     private readonly AssemblyRun _run;
     private readonly IDisposable _watch;
 
-    /// <summary>The first test of each class that has built an application. Later ones cannot be the first user of a shared one.</summary>
-    private readonly ConcurrentDictionary<Type, TestIdentity> _firstBuilders = [];
+    /// <summary>The watched applications that the tests of each class have started.</summary>
+    private readonly ConcurrentDictionary<Type, ConcurrentQueue<ApplicationHost>> _hostsOfClasses = [];
     private ImmutableList<Startup> _startups = [];
 
     public ApplicationStartups(AssemblyRun run)
@@ -39,6 +40,7 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
         var watches = await Task.WhenAll(starter.TestBeds.Select(GetBaseline).Select(StartupWrites.WatchAsync)).ConfigureAwait(false);
         return async host =>
         {
+            starter.Hosts?.Enqueue(host);
             foreach (var (testBed, writes) in starter.TestBeds.Zip(watches))
             {
                 if (testBed.Topology.Activity.MayUse(host) && await writes.EndAsync().ConfigureAwait(false))
@@ -65,10 +67,15 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
     {
         if (TestScope.Find(_run) is { } test)
         {
-            var leases = test.Leases.All.Where(lease => !lease.IsShared && MayLoseStartup(lease.TestBed)).ToList();
-            var isFirst = leases.Count > 0 && !test.OnceCalls.IsWorking
-                && _firstBuilders.GetOrAdd(test.TestClass, test.Identity) == test.Identity;
-            return isFirst ? new Starter($"The test {test.Identity.DisplayName}", null, leases.ConvertAll(lease => lease.TestBed)) : null;
+            // A class that disposes an application after each test shares none, and would pay for a watch in every test.
+            var hosts = _hostsOfClasses.GetOrAdd(test.TestClass, static _ => []);
+            if (hosts.Count(host => !host.IsAlive) > 1 || test.OnceCalls.IsWorking)
+            {
+                return null;
+            }
+
+            var exclusive = test.Leases.All.Where(lease => !lease.IsShared).Select(lease => lease.TestBed).Where(MayLoseStartup);
+            return new Starter($"The test {test.Identity.DisplayName}", SetUp: null, [.. exclusive]) { Hosts = hosts };
         }
 
         var scope = SetUpScope.Current;
@@ -88,13 +95,19 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
     /// <param name="Name">The subject of a sentence.</param>
     /// <param name="SetUp">Null for a test.</param>
     /// <param name="TestBeds">The servers that the code has to itself, and that later tests may use.</param>
-    private sealed record Starter(string Name, SetUp? SetUp, List<TestBed> TestBeds);
+    private sealed record Starter(string Name, SetUp? SetUp, List<TestBed> TestBeds)
+    {
+        /// <summary>The applications of a test's class; null for a set-up.</summary>
+        public ConcurrentQueue<ApplicationHost>? Hosts { get; init; }
+    }
 
     private sealed record Startup(Starter Starter, TestBed TestBed, ApplicationHost Host, StartupWrites Writes);
 
+    [SuppressMessage("Design", "CA1001", Justification = "Every step that has begun is ended.")]
     private sealed class Check(ApplicationStartups startups, TopologyLease lease, TestScope test) : TestStep
     {
-        private List<(Startup Startup, ApplicationUse Use)> _watched = [];
+        private List<Startup> _watched = [];
+        private ApplicationUse? _use;
 
         public override Task BeginAsync()
         {
@@ -104,15 +117,20 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
                 .. from startup in startups._startups
                    where !lease.IsShared && startup.TestBed == lease.TestBed && startup.Host.IsAlive
                    where !ownSetUps.Contains(startup.Starter.SetUp)
-                   select (startup, new ApplicationUse(startup.Host, isCallerTest: () => TestScope.Find(startups._run) == test)),
+                   select startup,
             ];
+            if (_watched.Count > 0)
+            {
+                _use = new ApplicationUse(_watched.Select(startup => startup.Host), () => TestScope.Find(startups._run) == test);
+            }
+
             return Task.CompletedTask;
         }
 
         public override async Task EndAsync(TestEnd end)
         {
-            _watched.ForEach(watched => watched.Use.Dispose());
-            foreach (var (startup, _) in _watched.Where(watched => watched.Use.IsSeen && lease.CanCleanUp))
+            _use?.Dispose();
+            foreach (var startup in _watched.Where(startup => _use!.Includes(startup.Host) && lease.CanCleanUp))
             {
                 if (!lease.TestBed.NeedsReplacement && await startup.Writes.AreMissingAsync(lease.Baseline!).ConfigureAwait(false))
                 {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 
 namespace Armadillo.Testing.Ownership;
@@ -9,23 +10,30 @@ namespace Armadillo.Testing.Ownership;
 /// </summary>
 internal sealed class SkippedSeeds
 {
-    private static readonly AsyncLocal<Uses?> _current = new();
+    private static readonly AsyncLocal<Call?> _current = new();
 
-    private readonly ConcurrentDictionary<Type, (bool, bool)> _firstCalls = [];
+    private readonly ConcurrentDictionary<Type, Uses> _firstCalls = [];
 
-    /// <summary>Null for code outside of the method, and for the threads of an application that it has started.</summary>
-    private static Uses? Current => ApplicationThreads.Current is null ? _current.Value : null;
-
-    public static void NoteAddress() => Current?.HasAsked = true;
-
-    public static void NoteRequest() => Current?.HasSent = true;
-
-    /// <summary>Forgets the uses so far, which were those of the library.</summary>
-    public static void Restart()
+    [Flags]
+    private enum Uses
     {
-        if (_current.Value is { } uses)
+        None = 0,
+        Address = 1,
+        Request = 2,
+        Application = 4,
+    }
+
+    public static void NoteAddress() => Note(Uses.Address);
+
+    public static void NoteRequest() => Note(Uses.Request);
+
+    /// <summary>Forgets the uses so far, which were those of the library, and watches the applications that it has started.</summary>
+    public static void Restart(IEnumerable<ApplicationHost> hosts)
+    {
+        if (_current.Value is { } call)
         {
-            (uses.HasAsked, uses.HasSent) = (false, false);
+            call.Uses = Uses.None;
+            call.RequestCounts = hosts.ToDictionary(host => host, host => host.RequestCount);
         }
     }
 
@@ -33,20 +41,32 @@ internal sealed class SkippedSeeds
     /// <exception cref="InvalidOperationException">An earlier call has done something else.</exception>
     public async Task RunAsync(Type fixture, Func<Task> onStartedAsync)
     {
-        var uses = _current.Value = new Uses();
+        // While the library replaces a topology, requests count as its own.
+        var comparable = LibraryWork.IsCurrent ? ~Uses.Request : ~Uses.None;
+        var call = _current.Value = new Call();
         await onStartedAsync().ConfigureAwait(false);
-        var call = (uses.HasAsked, uses.HasSent);
-        if (_firstCalls.GetOrAdd(fixture, call) != call)
+        var uses = call.Uses | (call.RequestCounts.Any(entry => entry.Key.RequestCount > entry.Value) ? Uses.Application : Uses.None);
+        var first = LibraryWork.IsCurrent ? _firstCalls.GetValueOrDefault(fixture, uses) : _firstCalls.GetOrAdd(fixture, uses);
+        if ((first & comparable) != (uses & comparable))
         {
             throw new InvalidOperationException($"{fixture.Name}.OnStartedAsync has used the servers in one call and not in another, so "
                 + "some servers lack its data. The method is called whenever servers need that data: remove the static flag or cache.");
         }
     }
 
-    private sealed class Uses
+    /// <summary>The threads of an application that the method has started do not count.</summary>
+    private static void Note(Uses use)
     {
-        public bool HasAsked { get; set; }
+        if (ApplicationThreads.Current is null && _current.Value is { } call)
+        {
+            call.Uses |= use;
+        }
+    }
 
-        public bool HasSent { get; set; }
+    private sealed class Call
+    {
+        public Uses Uses { get; set; }
+
+        public Dictionary<ApplicationHost, int> RequestCounts { get; set; } = [];
     }
 }

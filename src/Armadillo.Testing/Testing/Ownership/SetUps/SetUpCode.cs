@@ -15,7 +15,7 @@ internal static class SetUpCode
         if (description.Methods.Count > 0)
         {
             // The methods of a base class can do something else for each class that is derived from it.
-            parts = parts.Concat(ListOverrides(description.Type)).Concat(ListOwnAttributes(description.Type))
+            parts = parts.Concat(ListOverrides(description.Type)).Concat(ListOwnMarkers(description.Type))
                 .Concat(PassesValuesToBase(description.Type) ? [description.Type.ToString()] : []);
         }
 
@@ -28,12 +28,13 @@ internal static class SetUpCode
     private static IEnumerable<Type> ListConstructorParameters(Type type) =>
         type.GetConstructors(Instance).SelectMany(constructor => constructor.GetParameters()).Select(parameter => parameter.ParameterType);
 
-    /// <summary>Leaves out the attributes of frameworks, such as categories, which a set-up does not read.</summary>
-    private static IEnumerable<string> ListOwnAttributes(Type testClass)
+    /// <summary>Returns the attributes and interfaces, except those of frameworks, such as categories and <c>IDisposable</c>.</summary>
+    private static IEnumerable<string> ListOwnMarkers(Type testClass)
     {
         var assemblies = TestClasses.GetSelfAndBaseTypes(testClass).Where(type => type != typeof(object)).Select(type => type.Assembly);
-        return testClass.GetCustomAttributesData().Where(attribute => assemblies.Contains(attribute.AttributeType.Assembly))
-            .Select(attribute => attribute.ToString());
+        var attributes = testClass.GetCustomAttributesData().Where(attribute => assemblies.Contains(attribute.AttributeType.Assembly));
+        var interfaces = testClass.GetInterfaces().Where(type => assemblies.Contains(type.Assembly));
+        return [.. attributes.Select(attribute => attribute.ToString()), .. interfaces.Select(type => type.ToString())];
     }
 
     private static IEnumerable<string> ListOverrides(Type testClass) => testClass.GetMethods(Instance)

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 

@@ -174,7 +174,9 @@ public sealed class FailureHintTests(FailureHintTests.Restricted restricted, Fai
     [Fact]
     public async Task The_work_of_another_set_up_is_shared_with_OnceAsync()
     {
-        await using var tests = await StartAsync(new PostgresSpec { Migrations = [SqlMigration.FromSql(Orders)] });
+        var warnings = new RunWarnings();
+        var spec = new PostgresSpec { Migrations = [SqlMigration.FromSql(Orders)] };
+        await using var tests = await Series.StartAsync(() => new ShopDatabase(spec), warnings.CreateRun());
         var shop = tests.Fixture;
         await SetUpAsync("First", "Seed", SeedAsync);
         var unrelated = await SetUpAsync("Other", "Connect", () => shop.RunAsync("SELECT 1"));
@@ -182,6 +184,10 @@ public sealed class FailureHintTests(FailureHintTests.Restricted restricted, Fai
         AssertHint("notes existed during the set-up of First.*OnceAsync", await unrelated.RunFailingAsync(ReadNotesAsync));
         AssertNoHint(await unrelated.RunFailingAsync(ExpectTeaAsync));
         AssertNoHint(await unrelated.RunFailingAsync(() => shop.RunAsync(Misspelled)));
+
+        var failed = await SetUpAsync("Failed", "Read", () => Assert.ThrowsAnyAsync<Exception>(ReadNotesAsync));
+        await failed.EndAsync();
+        Assert.Matches("no test of Failed ran.*only the tests of First.*OnceAsync", Assert.Single(warnings));
 
         foreach (var name in new[] { "FirstCured", "SecondCured" })
         {

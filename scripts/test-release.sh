@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the manual's examples and the samples of a release on today's packages. No C# or settings file of the release is changed.
+# Runs the manual's examples and the samples of a release on today's packages, changed only by the steps of CHANGELOG.md.
 # Usage: scripts/test-release.sh [--strict] COMMIT [PACKAGES]
 #   PACKAGES   A folder with the packages of one version. Without it, they are packed first.
 #   --strict   Does not rerun failed tests.
@@ -27,7 +27,7 @@ main() {
   [ -n "${CONTAINER_TESTS:-}" ] || begin_engine "$results/release/samples"
   cd "$results/release"
   use_packages
-  leave_out_examples
+  apply_upgrade_steps
   select_projects
   echo "Building the examples and samples of $commit on the packages $version"
   build
@@ -53,18 +53,13 @@ use_packages() {
     sed -i -E "s|<ProjectReference Include=\"[^\"]*/src/[^/\"]+/([^/\"]+)\.csproj\"|<PackageReference Include=\"\1\" $exact|" {} +
 }
 
-# These do not compile, because they use what the changelog has removed since.
-leave_out_examples() {
-  [[ $(git -C "$checkout" rev-parse "$commit^{commit}") == 0ded86f4* ]] || return 0
-  local file reason
-  while read -r file reason; do
-    rm "$file"
-    echo "Left out: $file, because $reason."
-  done <<'END'
-tests/Armadillo.Testing.Examples.NUnit.Tests/Postgres/WithNUnit.cs  it calls Migration.FromFile instead of SqlMigration.FromFile
-tests/Armadillo.Testing.Examples.Tests/Postgres/DataSource.cs       it calls Migration.FromSql instead of SqlMigration.FromSql
-tests/Armadillo.Testing.Examples.Tests/Postgres/NamedDatabases.cs   it calls Migration.FromFile instead of SqlMigration.FromFile
-END
+# Three examples prepare their servers with a name that CHANGELOG.md tells users to replace.
+apply_upgrade_steps() {
+  local file
+  for file in $(grep -rlE '\bMigration[.]From' --include='*.cs' tests); do
+    sed -i -E 's/\bMigration[.]From/SqlMigration.From/g' "$file"
+    echo "Replaced Migration with SqlMigration in $file."
+  done
 }
 
 # A sample that is a program runs through the tests that refer to it, which are in another sample or in tests/NAME.Tests.

@@ -169,6 +169,7 @@ internal sealed class ScopedTestExecutor(ITestExecutor? inner) : ITestExecutor
             {
                 var scope = TUnitRun.Find(context)!.Scope!;
                 scope.Enter();
+                scope.CheckSetUp();
                 var body = inner?.ExecuteTest(context, action) ?? action();
                 await scope.WaitForBodyAsync(body.AsTask(), cancellation.Cancel).ConfigureAwait(false);
             }

@@ -137,6 +137,7 @@ internal sealed class FailureRecorder : IWrapTestMethod
 
             try
             {
+                scope.CheckSetUp();
                 return new WatchedBody(scope).Execute(() => innerCommand.Execute(context));
             }
             catch (Exception e)

@@ -229,8 +229,12 @@ internal sealed class ScopedTestInvoker(
     CancellationTokenSource cancellationTokenSource)
     : XunitTestInvoker(test, messageBus, testClass, constructorArguments, testMethod, testMethodArguments, beforeAfterAttributes, aggregator, cancellationTokenSource)
 {
-    protected override object CallTestMethod(object testClassInstance) =>
-        base.CallTestMethod(testClassInstance) is var result && result is Task body ? scope.WaitForBodyAsync(body, static () => { }) : result;
+    protected override object CallTestMethod(object testClassInstance)
+    {
+        scope.CheckSetUp();
+        var result = base.CallTestMethod(testClassInstance);
+        return result is Task body ? scope.WaitForBodyAsync(body, static () => { }) : result;
+    }
 }
 
 /// <summary>xUnit's error about constructor parameters without a fixture. The scope supplies them.</summary>

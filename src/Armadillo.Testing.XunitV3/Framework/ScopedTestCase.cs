@@ -214,7 +214,7 @@ internal sealed class ScopedTestRunner(AssemblyRun run) : XunitTestRunnerBase<Sc
 
 #if !XUNIT4
     protected override object? InvokeTestMethod(ScopedTestContext ctxt, object? testClassInstance) =>
-        ctxt.WaitForBody(base.InvokeTestMethod(ctxt, testClassInstance));
+        ctxt.RunBody(() => base.InvokeTestMethod(ctxt, testClassInstance));
 #endif
 }
 
@@ -255,13 +255,18 @@ internal sealed class ScopedTestContext(
     }
 
 #if XUNIT4
-    protected override object? InvokeTestMethod(object? testClassInstance) => WaitForBody(base.InvokeTestMethod(testClassInstance));
+    protected override object? InvokeTestMethod(object? testClassInstance) => RunBody(() => base.InvokeTestMethod(testClassInstance));
 #endif
 
-    /// <summary>Lets a crash end the body of the test.</summary>
-    public object? WaitForBody(object? result) => AsyncUtility.TryConvertToValueTask(result) is { } body
-        ? Scope!.WaitForBodyAsync(body.AsTask(), TestContext.Current.CancelCurrentTest)
-        : result;
+    /// <summary>Runs the body of the test, and lets a crash end it.</summary>
+    public object? RunBody(Func<object?> invoke)
+    {
+        Scope!.CheckSetUp();
+        var result = invoke();
+        return AsyncUtility.TryConvertToValueTask(result) is { } body
+            ? Scope.WaitForBodyAsync(body.AsTask(), TestContext.Current.CancelCurrentTest)
+            : result;
+    }
 }
 
 /// <summary>

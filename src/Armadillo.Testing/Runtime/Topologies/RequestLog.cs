@@ -24,8 +24,8 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     /// <summary>The <see cref="ServerRequest.Number"/> of the last request.</summary>
     public long Count => Interlocked.Read(ref _count);
 
-    /// <summary>Called in the execution context of the sender of a request. Returns the sender's test; null for none.</summary>
-    public Func<TestIdentity?>? NoteSender { get; set; }
+    /// <summary>Called in the execution context of the sender of a request, with its server. Returns the sender's test, if any.</summary>
+    public Func<Instance, TestIdentity?>? NoteSender { get; set; }
 
     /// <summary>Called in the execution context of a test that has sent an HTTP request, with the server and its response.</summary>
     public Action<TestIdentity, Instance, HttpResponseMessage>? OnResponse { get; set; }
@@ -53,7 +53,7 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     {
         Add(activity);
         if (OnResponse is { } onResponse && !LibraryWork.IsCurrent && response?.RequestMessage?.RequestUri is { } address
-            && FindInstance(address.Host, address.Port) is { } instance && NoteSender?.Invoke() is { } test)
+            && FindInstance(address.Host, address.Port) is { } instance && NoteSender?.Invoke(instance) is { } test)
         {
             onResponse(test, instance, response);
         }
@@ -99,7 +99,7 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
             error is not null || activity.Status == ActivityStatusCode.Error)
         {
             IsOwn = LibraryWork.IsCurrent,
-            Test = LibraryWork.IsCurrent ? null : NoteSender?.Invoke(),
+            Test = LibraryWork.IsCurrent ? null : NoteSender?.Invoke(instance),
             HttpStatus = activity.GetTagItem("http.response.status_code") as int?,
             Number = Interlocked.Increment(ref _count),
             Ending = text.Length > MaxTextLength ? text[^MaxTextLength..] : "",

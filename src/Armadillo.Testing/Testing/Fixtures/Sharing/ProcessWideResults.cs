@@ -18,7 +18,7 @@ internal sealed class ProcessWideResults(Type fixture)
     public string? Find()
     {
         var fields = TestClasses.GetSelfAndBaseTypes(fixture).SelectMany(type => type.GetFields(Static));
-        if (fields.Any(field => field is { IsInitOnly: false, IsLiteral: false }))
+        if (fields.Any(field => field is { IsInitOnly: false, IsLiteral: false } && !field.IsDefined(typeof(ThreadStaticAttribute))))
         {
             return $"{fixture.Name} has a writable static field, in which OnStartedAsync may have stored a result";
         }

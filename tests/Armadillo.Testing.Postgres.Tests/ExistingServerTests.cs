@@ -27,7 +27,7 @@ public sealed class ExistingServerTests(UntouchedServer foreign) : IClassFixture
     public Task DisposeAsync() => foreign.AssertHasSameRolesAndDatabasesAsync();
 
     [Fact]
-    public async Task The_rows_of_a_set_up_stay_for_its_class_and_other_classes_are_warned_or_get_other_databases()
+    public async Task The_rows_of_a_set_up_stay_for_its_class_and_other_classes_are_refused_or_get_other_databases()
     {
         await using var tests = await Series.StartAsync(() => new PostgresFixture { InitialSpec = _spec });
         await using var equal = tests.Create(() => new PostgresFixture { InitialSpec = _spec });
@@ -41,8 +41,7 @@ public sealed class ExistingServerTests(UntouchedServer foreign) : IClassFixture
 
         await writer.RunAsync(() => QueryAsync(tests.Fixture.ConnectionString, "DELETE FROM notes"));
         await writer.RunAsync(() => ExpectAsync(tests.Fixture, "2"));
-        var output = await reader.RunAsync(() => ExpectAsync(tests.Fixture, "2"));
-        Assert.Contains("holds what the set-up of Writer wrote", output, StringComparison.Ordinal);
+        Assert.Contains("holds what the set-up of Writer wrote", await reader.RunRefusedAsync(), StringComparison.Ordinal);
         await new ClassSeries<PostgresFixture>(tests, "Later").RunAsync(() => ExpectAsync(equal, "1"), equal);
 
         static async Task ExpectAsync(PostgresFixture fixture, string count) =>

@@ -142,7 +142,7 @@ public sealed class DatabaseRecordingTests(ObservedBank bank, TestDatabase datab
         }
 
         Assert.Equal(
-            Enumerable.Repeat("postgres: INSERT INTO payments VALUES (?) [error 40P01]", 2),
+            Enumerable.Range(1, 2).Select(number => $"postgres (transaction {number}): INSERT INTO payments VALUES (?) [error 40P01]"),
             point.GetHitRequests().Select(entry => entry.ToString()));
         Assert.Single(threads);
     }

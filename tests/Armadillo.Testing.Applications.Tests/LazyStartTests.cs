@@ -71,6 +71,38 @@ public sealed class LazyStartTests : IAsyncLifetime
         await RunAsync(typeof(Second), ExpectNoServersAsync);
     }
 
+    [Fact]
+    public async Task A_fixture_of_the_framework_is_not_tied_to_other_classes_when_a_set_up_is_its_first_user()
+    {
+        var owner = new ClassSeries<Shop>(Tests, "Owner", testClass: typeof(Declaring));
+        await owner.SetUpAsync(() => _address.Value);
+        await owner.RunAsync(InsertAsync);
+        await owner.EndAsync();
+
+        await RunAsync(typeof(Second), ExpectNoServersAsync);
+    }
+
+    [Fact]
+    public async Task A_test_that_waits_for_its_turn_passes_when_the_fixture_is_disposed()
+    {
+        await RunAsync(typeof(First), InsertAsync);
+        var waiting = Task.CompletedTask;
+
+        await RunAsync(typeof(First), async () =>
+        {
+            waiting = await BeginOtherTestAsync();
+            await Tests.Fixture.DisposeAsync();
+        });
+
+        await waiting;
+
+        Task<Task> BeginOtherTestAsync()
+        {
+            using var separate = ExecutionContext.SuppressFlow();
+            return Task.Run<Task>(() => Task.FromResult(RunAsync(typeof(Second), () => Task.CompletedTask)));
+        }
+    }
+
     private async Task RunAsync(Type testClass, Func<Task> bodyAsync) =>
         Assert.Empty((await Tests.TryRunAsync(bodyAsync, [], testClass)).Problems);
 
@@ -114,4 +146,6 @@ public sealed class LazyStartTests : IAsyncLifetime
     private sealed class First;
 
     private sealed class Second;
+
+    private sealed class Declaring : IClassFixture<Shop>;
 }

@@ -10,10 +10,10 @@ internal sealed class ClassSeries<TFixture>
     private readonly TestSeries<TFixture> _tests;
     private readonly SetUpScope _scope;
 
-    public ClassSeries(TestSeries<TFixture> tests, string name, Type? classFixture = null, string? method = null)
+    public ClassSeries(TestSeries<TFixture> tests, string name, Type? classFixture = null, string? method = null, Type? testClass = null)
     {
         _tests = tests;
-        var description = new SetUpDescription(name, typeof(object))
+        var description = new SetUpDescription(name, testClass ?? typeof(object))
         {
             IsClass = true,
             FixtureTypes = classFixture is null ? [] : [classFixture],

@@ -21,7 +21,7 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
     public static List<SweptFixture> FindFixtures(SweptServers servers, AssemblyRun? run)
     {
         var hosts = servers.Topologies.SelectMany(topology => topology.Activity.Hosts).ToList();
-        var ofTest = TestScope.Find(run)?.Leases.Current ?? [];
+        var ofTest = TestScope.Find(run)?.Leases.Declared.Select(lease => lease.Topology).ToList() ?? [];
         return
         [
             .. from testBed in (run?.Fixtures ?? EarlyFixtures.All).Select(fixture => fixture.TestBed).Distinct()

@@ -26,7 +26,7 @@ internal sealed class TestRequests(
 
     /// <summary>The leases on the fixtures that observe their connections.</summary>
     public List<TopologyLease> Leases =>
-        [.. scope.Leases.All.Where(lease => lease.Topology.Parts.Links is not null).OrderBy(lease => lease.TestBed.Order)];
+        [.. scope.Leases.Declared.Where(lease => lease.Topology.Parts.Links is not null).OrderBy(lease => lease.TestBed.Order)];
 
     /// <summary>Returns whether an application is known to have the address of one of the test's servers.</summary>
     public bool Serves(ApplicationHost host) => Leases.Exists(lease => lease.Topology.Activity.Hosts.Contains(host));

@@ -33,11 +33,17 @@ internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
     }
 
     /// <summary>Notes that the test has sent a request, which only some drivers show.</summary>
-    public void NoteRequest(TestBed testBed)
+    public void NoteRequest(TestBed testBed, Instance server)
     {
-        // A test can also start a fixture, whose migrations and seeds then run in the context of that test.
-        var isOfStart = testBed.Access.EntryCount == 0 || ResourceOwner.Current is { IsFixture: true };
-        if (!isOfStart && !IsDeclared(testBed) && IsReset(testBed))
+        if (!server.Plan.Spec.IsLaunched)
+        {
+            // An existing server also has the databases of others, and its address does not show whose the request is for.
+            return;
+        }
+
+        // A test can also start or stop a fixture, whose migrations, seeds and cleanup then run in the context of that test.
+        var isOfFixture = testBed.Access.EntryCount == 0 || testBed.IsStopping || ResourceOwner.Current is { IsFixture: true };
+        if (!isOfFixture && !IsDeclared(testBed) && IsReset(testBed))
         {
             _usedFixture = testBed.FixtureName;
         }

@@ -77,6 +77,25 @@ public sealed class DeclarationTests
     }
 
     [Fact]
+    public async Task A_set_up_may_write_nothing_to_another_fixture_of_the_same_name()
+    {
+        await using var tests = new TestSeries<Library>(() => new Library(), Library.CreateRun());
+        await using var other = tests.Create(() => new Branch.Library());
+        var first = new ClassSeries<Library>(tests, "First", method: "Seed");
+        var second = new ClassSeries<Library>(tests, "Second", method: "Seed");
+
+        await first.SetUpAsync(async () =>
+        {
+            await tests.Fixture.StartAsync();
+            await tests.Fixture.AddAsync("plays");
+        });
+        await first.RunAsync(() => tests.Fixture.ExpectAsync("plays"));
+        await second.SetUpAsync(() => other.StartAsync());
+
+        await second.RunAsync(() => other.ExpectAsync(), other);
+    }
+
+    [Fact]
     public void An_assembly_wide_fixture_without_its_attribute_names_the_line()
     {
         var refusal = Assert.Throws<InvalidOperationException>(AssemblyWideFixture.Get<Library>);
@@ -113,6 +132,11 @@ public sealed class DeclarationTests
         None,
         Assignment,
         Item,
+    }
+
+    private static class Branch
+    {
+        public sealed class Library : Armadillo.Testing.Tests.Ownership.Library;
     }
 
     private sealed class Catalog : Library

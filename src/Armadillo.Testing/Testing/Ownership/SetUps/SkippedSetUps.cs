@@ -18,7 +18,7 @@ internal sealed class SkippedSetUps
     /// <exception cref="InvalidOperationException">One class lacks the data of its set-up; the message has the line to write.</exception>
     public void ThrowIfSkipped(SetUp setUp, IReadOnlyList<TestBed> testBeds)
     {
-        var kind = string.Join(' ', testBeds.Select(testBed => testBed.FixtureName).Order(StringComparer.Ordinal));
+        var kind = string.Join(' ', testBeds.Select(testBed => testBed.FixtureType.FullName).Order(StringComparer.Ordinal));
         foreach (var current in setUp.Chain.Where(other => other.HasCode))
         {
             // The same code may have nothing to write on top of other data.

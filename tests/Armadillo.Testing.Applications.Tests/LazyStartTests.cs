@@ -63,6 +63,25 @@ public sealed class LazyStartTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_test_is_not_blamed_for_the_traced_write_of_a_task_that_the_owner_has_left_running()
+    {
+        await using var shop = CreateTracedShop();
+        var hasBegun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var worker = Task.CompletedTask;
+        await RunAsync(typeof(First), async () =>
+        {
+            await shop.GetAddressAsync();
+            worker = hasBegun.Task.ContinueWith(_ => shop.RunAsync(Insert), TaskScheduler.Default).Unwrap();
+        });
+
+        await RunAsync(typeof(Second), () =>
+        {
+            hasBegun.SetResult();
+            return worker;
+        });
+    }
+
+    [Fact]
     public async Task A_fixture_that_each_of_its_tests_starts_is_not_tied_to_other_classes()
     {
         await RunAsync(typeof(First), InsertAsync);

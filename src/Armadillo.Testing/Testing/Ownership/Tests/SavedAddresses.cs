@@ -69,6 +69,7 @@ internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
     {
         private List<ApplicationHost> _hosts = [];
         private int _requestCount;
+        private long _lastTracedRequest;
         private ChangeWatch? _watch;
 
         public override async Task BeginAsync()
@@ -80,6 +81,7 @@ internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
 
             _hosts = [.. lease.Topology.Activity.Hosts];
             _requestCount = CountRequests();
+            _lastTracedRequest = lease.Topology.Parts.Requests.Count;
 
             // An application may write without any test.
             if (_hosts.Count == 0 && baseline.GetApplications().Count == 0)
@@ -96,12 +98,16 @@ internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
             }
 
             var changes = _watch is null ? [] : await _watch.FindChangesAsync(CancellationToken.None).ConfigureAwait(false);
-            if (changes.Exists(change => change.IsProven) || CountRequests() > _requestCount)
+            if ((changes.Exists(change => change.IsProven) && !HasOtherSender(lease.Run.Test)) || CountRequests() > _requestCount)
             {
                 addresses._usedFixture = lease.TestBed.FixtureName;
                 addresses.Report(end);
             }
         }
+
+        /// <summary>The test that has started the fixture may also have left a task running, which goes on writing.</summary>
+        private bool HasOtherSender(TestIdentity test) => lease.Topology.Parts.Requests.Requests
+            .Any(request => request.Number > _lastTracedRequest && !request.IsOwn && request.Test != test);
 
         private int CountRequests() => _hosts.Sum(host => host.RequestCount);
     }

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Hints;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Redis;
@@ -48,6 +49,7 @@ public sealed class LazyStartTests : IAsyncLifetime
         await owner.EndAsync();
 
         await RunRefusedAsync(typeof(Second), InsertAsync);
+        Assert.Equal(TimeLoss.LeftRunning, ((ITopologyFixture)Tests.Fixture).TestBed!.CauseOfTurns);
     }
 
     [Fact]

@@ -33,7 +33,7 @@ internal sealed class SkippedSeeds
         if (_current.Value is { } call)
         {
             call.Uses = Uses.None;
-            call.RequestCounts = hosts.ToDictionary(host => host, host => host.RequestCount);
+            call.RequestsByHost = hosts.ToDictionary(host => host, host => host.RequestCount);
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed class SkippedSeeds
         var comparable = LibraryWork.IsCurrent ? ~Uses.Request : ~Uses.None;
         var call = _current.Value = new Call();
         await onStartedAsync().ConfigureAwait(false);
-        var uses = call.Uses | (call.RequestCounts.Any(entry => entry.Key.RequestCount > entry.Value) ? Uses.Application : Uses.None);
+        var uses = call.Uses | (call.RequestsByHost.Any(entry => entry.Key.RequestCount > entry.Value) ? Uses.Application : Uses.None);
         var first = LibraryWork.IsCurrent ? _firstCalls.GetValueOrDefault(fixture, uses) : _firstCalls.GetOrAdd(fixture, uses);
         if ((first & comparable) != (uses & comparable))
         {
@@ -67,6 +67,6 @@ internal sealed class SkippedSeeds
     {
         public Uses Uses { get; set; }
 
-        public Dictionary<ApplicationHost, int> RequestCounts { get; set; } = [];
+        public Dictionary<ApplicationHost, int> RequestsByHost { get; set; } = [];
     }
 }

@@ -37,13 +37,13 @@ internal sealed class SkippedTestSetUps
         }
     }
 
-    private static Writer? FindWriter(TestScope test) => test.RequestCounts
+    private static Writer? FindWriter(TestScope test) => test.RequestsByServer
         .Where(sent => Confirms(test, sent.Key, HasWrittenRowsAsync))
         .Select(sent => new Writer(test.Identity.DisplayName, DescribeAttributes(test), sent.Key, sent.Value)).FirstOrDefault();
 
     /// <summary>An application may have caused the first change, so the set-up must also have sent fewer requests.</summary>
     private static bool HasSkipped(TestScope test, Writer first) =>
-        test.RequestCounts.GetValueOrDefault(first.Server) < first.RequestCount
+        test.RequestsByServer.GetValueOrDefault(first.Server) < first.RequestCount
         && DescribeAttributes(test) == first.Attributes
         && Confirms(test, first.Server, IsUnchangedAsync);
 

@@ -218,10 +218,10 @@ build() {
 # Runs the tests of some projects, and adds their counts to the totals. The remaining arguments are for the runner.
 run_tests() {
   local project assemblies=()
-  for project in $1; do assemblies+=("$project/bin/$configuration/net10.0/${project##*/}.dll"); done
+  for project in $1; do assemblies+=("$project/bin/$configuration/net11.0/${project##*/}.dll"); done
 
   # Most test processes live for seconds: compiling their busy methods a second time costs more than it saves.
-  DOTNET_TC_CallCountingDelayMs=EA60 dotnet "tests/shared/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" \
+  DOTNET_TC_CallCountingDelayMs=EA60 dotnet "tests/shared/TestRunner/bin/$configuration/net11.0/TestRunner.dll" "${assemblies[@]}" \
     "${@:2}" "${runner_options[@]}" --jobs "${JOBS:-3}" --flaky-file "$results/flaky" --times-directory artifacts \
     | tee "$results/output" | sed -uE "/$counts/d"
   add_counts $? "$results/flaky"

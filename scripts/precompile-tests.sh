@@ -18,7 +18,7 @@ mapfile -t frameworks < <(dotnet --list-runtimes | sed -nE 's|^(\S+) (10\.\S+) \
 # Prints the checksum, size and path of each assembly. Wine runs the excluded projects, and cannot load code for Linux.
 # The excluded assemblies are large dependencies of which the tests run almost nothing.
 list_assemblies() {
-  find tests samples emulator/tests -regex '.*/bin/Release/net10\.0/[^/]*\.dll' -links 1 \
+  find tests samples emulator/tests -regex '.*/bin/Release/net11\.0/[^/]*\.dll' -links 1 \
     ! -path '*.Windows.*' ! -path 'samples/ClusterTour/*' \
     ! -name SharpCompress.dll ! -name Docker.DotNet.dll ! -name Microsoft.ApplicationInsights.dll -exec cksum {} +
 }
@@ -26,7 +26,7 @@ list_assemblies() {
 # Succeeds if packing has compiled exactly this assembly, and prints the path of its image.
 find_packed_image() {
   local name=${1##*/}
-  local compiled=src/${name%.dll}/obj/Release/net10.0
+  local compiled=src/${name%.dll}/obj/Release/net11.0
   [ "$compiled/ready-to-run/$name" -nt "$compiled/$name" ] && cmp -s "$1" "$compiled/$name" && echo "$compiled/ready-to-run/$name"
 }
 

@@ -53,9 +53,11 @@ use_packages() {
     sed -i -E "s|<ProjectReference Include=\"[^\"]*/src/[^/\"]+/([^/\"]+)\.csproj\"|<PackageReference Include=\"\1\" $exact|" {} +
 }
 
-# Three examples prepare their servers with a name that CHANGELOG.md tells users to replace.
+# The projects move to .NET 11. Three examples prepare their servers with a name that CHANGELOG.md tells users to replace.
 apply_upgrade_steps() {
   local file
+  cp "$checkout/global.json" .
+  grep -rlF net10.0 . | xargs sed -i 's/net10[.]0/net11.0/g'
   for file in $(grep -rlE '\bMigration[.]From' --include='*.cs' tests); do
     sed -i -E 's/\bMigration[.]From/SqlMigration.From/g' "$file"
     echo "Replaced Migration with SqlMigration in $file."
@@ -103,5 +105,5 @@ run_tests() {
 
 fail() { echo "$1" >&2; exit 1; }
 
-output=bin/Debug/net10.0 runner_options=()
+output=bin/Debug/net11.0 runner_options=()
 main "$@"

@@ -32,7 +32,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: actions/cache@v6
         with:
           path: ~/.nuget/packages
@@ -82,7 +82,10 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - name: Install micromamba, with which test.sh installs the servers that Debian lacks
         uses: mamba-org/setup-micromamba@v3
         with:
@@ -129,7 +132,7 @@ jobs:
           path: armadillo
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: dotnet run --project samples/ClusterTour
         working-directory: armadillo
       - run: dotnet msbuild scripts/Pack.proj
@@ -157,7 +160,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: docker pull ${{ matrix.image }}
       - run: scripts/test-arangod.sh ${{ matrix.options }}
         env:
@@ -193,7 +196,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: docker pull ${{ matrix.image }}
       # These projects otherwise test installed servers, and do not need the package.
       - run: dotnet add "$PROJECT" reference src/Armadillo.Testing.Containers
@@ -211,7 +214,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: >-
           dotnet test tests/Armadillo.Testing.Testcontainers.Tests -p:TestsSqlServer=true --filter SqlServerRecipeTests
           --logger "trx;LogFileName=$PWD/recipe.trx"
@@ -226,7 +229,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: scripts/build-docs.sh
       - uses: actions/upload-pages-artifact@v5
         with:
@@ -268,7 +271,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - name: Check that scripts/release.sh has prepared this version
         run: |
           grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" build.props

@@ -22,7 +22,7 @@ internal static class OneTest
     {
         foreach (var (name, project, test) in _samples)
         {
-            var assembly = Path.Combine("samples", project, "bin", "Debug", "net10.0", $"{Path.GetFileName(project)}.dll");
+            var assembly = Path.Combine("samples", project, "bin", "Debug", "net11.0", $"{Path.GetFileName(project)}.dll");
             var (oneTest, noTest) = (new Series(name), new Series("the same without a test"));
             for (var round = -1; round < Rounds; round++)
             {

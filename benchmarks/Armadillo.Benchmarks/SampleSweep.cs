@@ -10,7 +10,7 @@ namespace Armadillo.Benchmarks;
 internal static partial class SampleSweep
 {
     private const int Rounds = 3;
-    private const string Assembly = "samples/SuiteSweep/Club.Tests/bin/Debug/net10.0/Club.Tests.dll";
+    private const string Assembly = "samples/SuiteSweep/Club.Tests/bin/Debug/net11.0/Club.Tests.dll";
 
     public static async Task RunAsync()
     {

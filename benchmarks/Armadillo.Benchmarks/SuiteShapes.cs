@@ -109,7 +109,7 @@ internal sealed class SuiteShapes(string limitServer, string? limitMySql)
         foreach (var assembly in Directory.GetFiles($"benchmarks/Suites/{project}/bin/Armadillo", "Armadillo.*.dll"))
         {
             var name = Path.GetFileNameWithoutExtension(assembly);
-            var precompiled = $"src/{name}/obj/Release/net10.0/ready-to-run/{name}.dll";
+            var precompiled = $"src/{name}/obj/Release/net11.0/ready-to-run/{name}.dll";
             if (File.Exists(precompiled))
             {
                 File.Copy(precompiled, assembly, overwrite: true);

@@ -107,7 +107,7 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
                 }
 
                 _shellGuardian?.Dispose();
-                await Task.WhenAny(_cleanupTask, Task.Delay(ContainerLauncher.EngineTimeout, _time)).ConfigureAwait(false);
+                await _cleanupTask.WaitAsync(ContainerLauncher.EngineTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 connection.Client.Dispose();
                 await CloseTunnelAsync().ConfigureAwait(false);
             }

@@ -17,7 +17,7 @@ public sealed class SecondBuildTests : IDisposable
         await WriteAsync("Directory.Build.props", $"""<Project><Import Project="{Page.Repository}/build.props" /></Project>""");
         await WriteAsync("Tour.csproj", """<Project Sdk="Microsoft.NET.Sdk" />""");
         await WriteAsync("Tour.cs", "internal static class Tour { internal static void Run() => throw new System.Exception(); }");
-        var assembly = Path.Combine(_directory, "obj/Debug/net10.0/Tour.dll");
+        var assembly = Path.Combine(_directory, "obj/Debug/net11.0/Tour.dll");
 
         var first = await BuildAsync("--source", _directory);
         Assert.True(File.Exists(assembly), first);

@@ -68,7 +68,7 @@ public sealed class FailedStartTests() : TestsInDirectory("endurance-")
             topology => _topology = topology);
         while (!start.IsCompleted && _topology?.Instances.All(instance => instance.State == InstanceState.Running) != true)
         {
-            await Task.WhenAny(start, Task.Delay(5));
+            await Task.Delay(5);
         }
 
         await File.WriteAllTextAsync(FailSignalPath, "");

@@ -155,7 +155,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     public async Task A_project_imports_the_namespaces_of_its_packages_except_for_ambiguous_and_removed_ones(
         string project, params string[] expected)
     {
-        var file = Path.Combine(projects[project].Directory, "obj", "Debug", "net10.0", $"{project}.GlobalUsings.g.cs");
+        var file = Path.Combine(projects[project].Directory, "obj", "Debug", "net11.0", $"{project}.GlobalUsings.g.cs");
 
         var imports = Regex.Matches(await File.ReadAllTextAsync(file), @"Armadillo\.Testing(.*);").Select(match => match.Groups[1].Value);
 
@@ -188,9 +188,9 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     }
 
     [Theory]
-    [InlineData("net10.0", "Postgres", "Npgsql", "6.0.11", "ARMADILLO004: Armadillo.Testing.Postgres needs Npgsql 8.0 or later, and this")]
-    [InlineData("net10.0", "MongoDb", "MongoDB.Driver", "2.30.0", "ARMADILLO005: Armadillo.Testing.MongoDb needs MongoDB.Driver 3.0")]
-    [InlineData("net8.0", "Postgres", "Npgsql", "8.0.0", "supports: net10.0")]
+    [InlineData("net11.0", "Postgres", "Npgsql", "6.0.11", "ARMADILLO004: Armadillo.Testing.Postgres needs Npgsql 8.0 or later, and this")]
+    [InlineData("net11.0", "MongoDb", "MongoDB.Driver", "2.30.0", "ARMADILLO005: Armadillo.Testing.MongoDb needs MongoDB.Driver 3.0")]
+    [InlineData("net8.0", "Postgres", "Npgsql", "8.0.0", "supports: net11.0")]
     public async Task A_project_that_is_too_old_gets_a_build_error_that_says_what_is_needed(
         string framework, string kit, string driver, string version, string error)
     {
@@ -216,7 +216,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     internal static void AssertPassed(int count, string output) =>
         Assert.True(Regex.IsMatch(output, $@"(Passed|succeeded): +{count}\b"), output);
 
-    private static string GetAssembly(string project) => $"bin/Debug/net10.0/{project}.dll";
+    private static string GetAssembly(string project) => $"bin/Debug/net11.0/{project}.dll";
 
     /// <summary>Names the assembly, because with the project, MSBuild would take longer than the tests.</summary>
     private Task<string> RunTestsAsync(string project, params string[] options) =>

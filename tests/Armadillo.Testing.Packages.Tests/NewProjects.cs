@@ -125,7 +125,7 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
     {
         var project = await CreateWithReadmeExamplesAsync("nunit");
         SetPackage(project, "NUnit", VersionRange.Of("NUnit").Newest);
-        SetPackage(project, "NUnit3TestAdapter", "6.3.1");
+        SetPackage(project, "NUnit3TestAdapter", "6.4.0");
         SetPackage(project, "xunit.assert", VersionRange.Of("xunit").Newest);
         var bindingTests = AddUserTests(project, "BindingTests");
         await File.WriteAllTextAsync(bindingTests, ReadmeExamples.ToNUnit(await File.ReadAllTextAsync(bindingTests)));
@@ -230,7 +230,7 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
             Path.Combine(project.Directory, $"{name}.csproj"),
             $"""
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><TargetFramework>net10.0</TargetFramework>{properties}</PropertyGroup>
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework>{properties}</PropertyGroup>
               <ItemGroup>{items}</ItemGroup>
             </Project>
             """);

@@ -13,7 +13,7 @@ public sealed class PackageContentTests(Installation installation)
     public void The_tool_contains_every_assembly_that_its_assemblies_reference()
     {
         using var package = ZipFile.OpenRead(installation.GetPackagePath(Installation.ToolPackage));
-        var assemblies = package.Entries.Where(entry => Path.GetDirectoryName(entry.FullName) == "tools/net10.0/any")
+        var assemblies = package.Entries.Where(entry => Path.GetDirectoryName(entry.FullName) == "tools/net11.0/any")
             .Where(entry => Path.GetExtension(entry.Name) == ".dll").ToList();
         var available = assemblies.Select(entry => entry.Name).Concat(Directory.GetFiles(RuntimeEnvironment.GetRuntimeDirectory()))
             .Select(Path.GetFileNameWithoutExtension).ToHashSet();
@@ -29,7 +29,7 @@ public sealed class PackageContentTests(Installation installation)
     [Fact]
     public void A_package_has_its_assembly_twice_portable_and_compiled_for_the_platform_that_packs_it()
     {
-        const string Assembly = "lib/net10.0/Armadillo.Testing.Redis.dll";
+        const string Assembly = "lib/net11.0/Armadillo.Testing.Redis.dll";
         using var package = ZipFile.OpenRead(installation.GetPackagePath("Armadillo.Testing.Redis"));
 
         Assert.False(HasNativeCode(package.GetEntry(Assembly)!));

@@ -38,7 +38,8 @@ public sealed class KilledHostTests : IDisposable
     public async Task A_killed_host_leaves_no_server_and_no_incomplete_cache_entry(int milliseconds)
     {
         var host = Start();
-        await Task.WhenAny(host.StandardOutput.ReadLineAsync(), Task.Delay(milliseconds));
+        Task ready = host.StandardOutput.ReadLineAsync();
+        await ready.WaitAsync(TimeSpan.FromMilliseconds(milliseconds)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         host.Kill();
         await host.WaitForExitAsync();
         await WaitUntilNothingRunsAsync();

@@ -179,7 +179,8 @@ public sealed class PostgresApplicationTests(PooledShop shop) : IClassFixture<Po
         return _source;
     }
 
-    private async Task<JsonElement> GetAsync(PostgresApplication application) => JsonDocument.Parse(await _http.GetStringAsync(application.Address)).RootElement;
+    private async Task<JsonElement> GetAsync(PostgresApplication application) =>
+        JsonElement.Parse(await _http.GetStringAsync(application.Address));
 
     private static int FreePort()
     {

@@ -86,7 +86,7 @@ public sealed class PostgresInstanceTests(PooledShop shop) : IClassFixture<Poole
             var before = requests;
             while (requests < before + 20)
             {
-                await Task.WhenAny(running, Task.Delay(5));
+                await Task.Delay(5);
                 Assert.False(running.IsFaulted, running.Exception?.ToString());
             }
 

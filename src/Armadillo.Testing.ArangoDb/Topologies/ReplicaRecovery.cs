@@ -33,7 +33,7 @@ internal sealed class ReplicaRecovery(ArangoCluster cluster)
     internal async Task<string?> ProbeAsync(ArangoServer server, Shard shard, CancellationToken cancellationToken)
     {
         // A write could trigger a failure point from the command line, which is meant for the next test.
-        var method = cluster.Spec.GetStartupFailurePoints(ArangoRole.DbServer).Any() ? HttpMethod.Get : HttpMethod.Delete;
+        var method = cluster.Spec.GetStartupFailurePoints(ArangoRole.DbServer).Count > 0 ? HttpMethod.Get : HttpMethod.Delete;
         var path = $"/_db/{Uri.EscapeDataString(shard.Database)}/_api/document/{shard.Name}/armadillo-{Guid.NewGuid():N}";
         try
         {

@@ -38,7 +38,7 @@ internal sealed partial class ComposeProject
     {
         var directory = Path.GetDirectoryName(files[0])!;
 
-        // The directory of the test assembly has a name like net10.0, which is no use as a project name.
+        // The directory of the test assembly has a name like net11.0, which is no use as a project name.
         var isInOutputDirectory = directory == Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
         var nameOfDirectory = isInOutputDirectory ? "compose" : NotInName().Replace(Path.GetFileName(directory).ToLowerInvariant(), "").TrimStart('-', '_');
         var project = new ComposeProject(directory, variables, problems, []);

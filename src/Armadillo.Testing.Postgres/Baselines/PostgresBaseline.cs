@@ -221,7 +221,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     public override async Task<IReadOnlyCollection<string>?> FindWrittenTablesAsync(CancellationToken cancellationToken)
     {
-        if (!_wal.IsAvailable || _run != CurrentRun || server.GetCreatedDatabases(Topology.Events.CurrentTest).Any())
+        if (!_wal.IsAvailable || _run != CurrentRun || server.GetCreatedDatabases(Topology.Events.CurrentTest).Count > 0)
         {
             return null;
         }

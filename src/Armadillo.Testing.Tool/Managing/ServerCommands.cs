@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net.Http.Json;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tool.Errors;
 

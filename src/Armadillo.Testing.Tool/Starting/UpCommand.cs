@@ -96,7 +96,7 @@ internal static class UpCommand
             Console.WriteLine(line);
         }
 
-        await Console.Error.WriteAsync(await process.StandardError.ReadToEndAsync(cancellationToken));
+        await Console.Error.WriteAsync(await process.StandardError.ReadToEndAsync(cancellationToken), cancellationToken);
         await process.WaitForExitAsync(cancellationToken);
         return process.ExitCode;
     }

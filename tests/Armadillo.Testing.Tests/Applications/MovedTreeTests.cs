@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Tests.Applications;
 
 public sealed class MovedTreeTests : IDisposable
 {
-    private const string Output = "Tests/bin/Debug/net10.0/";
+    private const string Output = "Tests/bin/Debug/net11.0/";
 
     private readonly string _root = Directory.CreateTempSubdirectory("armadillo-tree-").FullName;
 
@@ -22,7 +22,7 @@ public sealed class MovedTreeTests : IDisposable
     }
 
     [Theory]
-    [InlineData("built/Tests/bin/Debug/net10.0/publish/")]
+    [InlineData("built/Tests/bin/Debug/net11.0/publish/")]
     [InlineData("a/b/c/d/")]
     public void A_copy_of_only_the_output_takes_no_unrelated_directory_for_the_project(string output)
     {

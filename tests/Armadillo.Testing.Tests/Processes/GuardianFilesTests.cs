@@ -14,8 +14,8 @@ public sealed class GuardianFilesTests : IDisposable
     [Fact]
     public void The_cache_is_private_and_reused()
     {
-        var first = GuardianFiles.Unpack("10.0.0", _cache);
-        var second = GuardianFiles.Unpack("10.0.0", _cache);
+        var first = GuardianFiles.Unpack("11.0.0", _cache);
+        var second = GuardianFiles.Unpack("11.0.0", _cache);
         Assert.Equal(first.AssemblyPath, second.AssemblyPath);
         Assert.Equal(
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute,
@@ -29,10 +29,10 @@ public sealed class GuardianFilesTests : IDisposable
     [Fact]
     public void A_damaged_file_is_replaced()
     {
-        var files = GuardianFiles.Unpack("10.0.0", _cache);
+        var files = GuardianFiles.Unpack("11.0.0", _cache);
         var content = File.ReadAllBytes(files.AssemblyPath);
         File.WriteAllBytes(files.AssemblyPath, content[..100]);
-        Assert.Equal(content, File.ReadAllBytes(GuardianFiles.Unpack("10.0.0", _cache).AssemblyPath));
+        Assert.Equal(content, File.ReadAllBytes(GuardianFiles.Unpack("11.0.0", _cache).AssemblyPath));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class GuardianFilesTests : IDisposable
     {
         var occupied = Path.Combine(_cache, "occupied");
         File.WriteAllText(occupied, "");
-        var files = GuardianFiles.Unpack("10.0.0", occupied);
+        var files = GuardianFiles.Unpack("11.0.0", occupied);
         Assert.True(File.Exists(files.AssemblyPath));
         files.Release();
         Assert.False(Directory.Exists(Path.GetDirectoryName(files.AssemblyPath)));

@@ -32,7 +32,7 @@ public sealed class TestCommand : IDisposable
         var segments = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar);
         var testsIndex = Array.LastIndexOf(segments, "tests");
         segments[testsIndex + 1] = project.EndsWith("Scenarios", StringComparison.Ordinal) ? Path.Combine("scenarios", project) : project;
-        var assembly = Path.GetFullPath(Path.Combine("/", Path.Combine(segments), $"{Path.GetFileName(project)}.dll"));
+        var assembly = Path.GetFullPath(Path.Combine(["/", .. segments, $"{Path.GetFileName(project)}.dll"]));
         string[] command = [Dotnet, .. platform.Command, assembly, "--results-directory", root, .. arguments, .. platform.Settings];
         command.ToList().ForEach(start.ArgumentList.Add);
         start.Environment["SCENARIO_ROOT"] = root;

@@ -17,7 +17,8 @@ internal static class Schedule
             while (runs.FindAll(run => !run.IsCompleted) is { Count: > 0 } running
                 && (running.Count >= jobs || (running.Count >= 2 && IsMachineBusy())))
             {
-                await Task.WhenAny([.. running, Task.Delay(_pressureInterval, TimeProvider.System)]);
+                Task ended = Task.WhenAny(running);
+                await ended.WaitAsync(_pressureInterval, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             runs.Add(RunAndPrintAsync(host, assembly));

@@ -78,7 +78,8 @@ internal sealed class EmulatorProcess : IAsyncDisposable
     public async Task<string> WaitForAsync(string text)
     {
         using var limit = new CancellationTokenSource(_patience);
-        for (var isLast = false; !isLast; await Task.WhenAny(_process.Exited, Task.Delay(_look)))
+        Task exited = _process.Exited;
+        for (var isLast = false; !isLast; await exited.WaitAsync(_look).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing))
         {
             isLast = HasExited || limit.IsCancellationRequested;
             for (var lines = Output; _linesSearched < lines.Count;)

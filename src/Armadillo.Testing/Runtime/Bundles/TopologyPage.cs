@@ -62,7 +62,7 @@ public sealed class TopologyPage : IAsyncDisposable
     {
         var waitingTest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _waitingTests[waitingTest] = true;
-        await Task.WhenAny(waitingTest.Task, Task.Delay(timeout, TimeProvider.System)).ConfigureAwait(false);
+        await waitingTest.Task.WaitAsync(timeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _waitingTests.TryRemove(waitingTest, out _);
     }
 

@@ -113,7 +113,7 @@ internal sealed class PortableServerProcess : IServerProcess
         ResumeDescendants();
 
         // The log must be complete. But a descendant may keep the streams open, also while the clock of a test stands still.
-        await Task.WhenAny(pump, Task.Delay(_outputTimeout, TimeProvider.System)).ConfigureAwait(false);
+        await pump.WaitAsync(_outputTimeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ExitDecoding.FromShellExitCode(_process.ExitCode, _timeProvider.GetUtcNow());
     }
 }

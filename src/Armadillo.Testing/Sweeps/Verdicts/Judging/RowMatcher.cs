@@ -149,7 +149,7 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
             : [.. ListLinked(expected[true], isExpected: true), .. ListLinked(seen[true], isExpected: false)];
 
         static IEnumerable<RowDifference> ListLinked(IEnumerable<MaskedRow> calls, bool isExpected) =>
-            calls.Where(call => call.Symbols.Any()).Select(call => new RowDifference(isExpected, call) { IsAboutReferences = true });
+            calls.Where(call => call.Symbols.Count > 0).Select(call => new RowDifference(isExpected, call) { IsAboutReferences = true });
     }
 
     /// <summary>The data may refer to any attempt of a call that is safe to repeat.</summary>

@@ -59,7 +59,7 @@ internal sealed record GuardianFiles(string? NativePath, string AssemblyPath, st
         static GuardianFiles UnpackTo(DirectoryInfo directory, bool isTemporary)
         {
             var assembly = FindAssemblyResource();
-            var configuration = new MemoryStream(Encoding.UTF8.GetBytes(CreateRuntimeConfiguration("10.0.0")));
+            var configuration = new MemoryStream(Encoding.UTF8.GetBytes(CreateRuntimeConfiguration("11.0.0")));
             return new(
                 NativePath: null,
                 WriteIfChanged(directory.FullName, assembly, OpenResource(assembly)),
@@ -151,7 +151,7 @@ internal sealed record GuardianFiles(string? NativePath, string AssemblyPath, st
     private static string CreateRuntimeConfiguration(string version) => $$"""
         {
           "runtimeOptions": {
-            "tfm": "net10.0",
+            "tfm": "net11.0",
             "rollForward": "Major",
             "framework": { "name": "Microsoft.NETCore.App", "version": "{{version}}" },
             "configProperties": {

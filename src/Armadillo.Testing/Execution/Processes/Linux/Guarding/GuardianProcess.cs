@@ -82,7 +82,7 @@ internal sealed record DotnetMuxer(string Path, string RuntimeVersion)
         var roots = (Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } dotnetRoot ? [dotnetRoot] : Array.Empty<string>())
             .Concat(SearchPath.Directories);
         return roots.Select(directory => System.IO.Path.Combine(directory, fileName)).FirstOrDefault(File.Exists) is { } dotnet
-            ? new DotnetMuxer(dotnet, "10.0.0")
+            ? new DotnetMuxer(dotnet, "11.0.0")
             : null;
     }
 }

@@ -13,7 +13,7 @@ often_started='/(armadillo|System[.]CommandLine|xunit[.]v3[.](common|core|runner
 
 compiler=$(dotnet msbuild src/Armadillo.Testing -t:_FindReadyToRunCompiler -getProperty:_ReadyToRunCompiler | tail -1)
 [ -x "$compiler" ] || exit 0
-mapfile -t frameworks < <(dotnet --list-runtimes | sed -nE 's|^(\S+) (10\.\S+) \[(.*)\]$|-r:\3/\2/*.dll|p' | tac)
+mapfile -t frameworks < <(dotnet --list-runtimes | sed -nE 's|^(\S+) (11\.\S+) \[(.*)\]$|-r:\3/\2/*.dll|p' | tac)
 
 # Prints the checksum, size and path of each assembly. Wine runs the excluded projects, and cannot load code for Linux.
 # The excluded assemblies are large dependencies of which the tests run almost nothing.

@@ -49,7 +49,7 @@
       href: servers/systems.md
     - name: Your application
       href: servers/applications.md
-    - name: Which servers it uses
+    - name: Which servers tests reach
       href: servers/application-connections.md
     - name: Application instances
       href: servers/application-instances.md

@@ -17,6 +17,7 @@ internal sealed class TestHostClient(int port, string secret)
 {
     public const string PortVariable = "ARMADILLO_FAILURE_POINTS_PORT";
     public const string SecretVariable = "ARMADILLO_FAILURE_POINTS_SECRET";
+    public const string ActivitiesVariable = "ARMADILLO_FAILURE_POINTS_ACTIVITIES";
     public const string Continue = "continue";
     public const string Throw = "throw";
     public const string Return = "return";

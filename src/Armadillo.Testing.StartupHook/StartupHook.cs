@@ -1,10 +1,11 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Armadillo.FailurePoints;
+using Armadillo.Testing.Hooks;
 
 /// <summary>
-/// Makes the start and the end of each outgoing call of an application a failure point. .NET runs it in the application's process before
-/// <c>Main</c>. It must use nothing but the framework, because no dependency would be available there.
+/// Keeps an application from foreign servers, and can make the start and the end of each outgoing call a failure point. .NET runs it in the
+/// application's process before <c>Main</c>. It must use nothing but the framework, because no dependency would be available there.
 /// </summary>
 [SuppressMessage("Design", "CA1050", Justification = ".NET looks for this name without a namespace.")]
 internal static class StartupHook
@@ -15,7 +16,9 @@ internal static class StartupHook
 
     public static void Initialize()
     {
-        if (TestHostClient.FromEnvironment() is not { } client)
+        ForeignServerHook.Start();
+        if (Environment.GetEnvironmentVariable(TestHostClient.ActivitiesVariable) is null
+            || TestHostClient.FromEnvironment() is not { } client)
         {
             return;
         }

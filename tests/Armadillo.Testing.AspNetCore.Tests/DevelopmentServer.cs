@@ -18,6 +18,8 @@ internal sealed class DevelopmentServer : IDisposable
 
     public string Address => $"{_listener.LocalEndpoint}";
 
+    public bool HasAccepted { get; private set; }
+
     public string ConnectionString => _target.Access["connectionString"]
         .Replace(_target.Access["port"], $"{((IPEndPoint)_listener.LocalEndpoint).Port}", StringComparison.Ordinal);
 
@@ -33,6 +35,7 @@ internal sealed class DevelopmentServer : IDisposable
 
     private async Task ForwardAsync(TcpClient accepted)
     {
+        HasAccepted = true;
         using var client = accepted;
         using var server = new TcpClient();
         await server.ConnectAsync(IPAddress.Loopback, _target.Endpoint!.Port);

@@ -5,7 +5,6 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Armadillo.Testing.AspNetCore.Tests;
@@ -30,7 +29,7 @@ public sealed class ForeignConnectionTests
 
         var (_, problems) = await tests.TryRunAsync(() => RequestAsync(tests.Fixture), [tests.Fixture]);
 
-        var finding = $"The application has connected to PostgreSQL at {development.Address}";
+        var finding = $"The application connects to PostgreSQL at {development.Address}";
         Assert.Contains(finding, Assert.Single(problems).Message, StringComparison.Ordinal);
         Assert.StartsWith($"[Scripted] warning: {finding}", Assert.Single(_console), StringComparison.Ordinal);
     }
@@ -57,16 +56,29 @@ public sealed class ForeignConnectionTests
     }
 
     [Fact]
-    public async Task A_service_that_a_test_calls_gets_a_warning()
+    public async Task A_configured_address_is_refused_to_other_code_and_an_unknown_one_is_not()
     {
         await using var tests = Run(() => CreateShop());
         await tests.Fixture.StartAsync();
         using var development = new DevelopmentServer(tests.Fixture.Topology["Shop"]);
-        _address = development.ConnectionString;
+        using var unknown = new DevelopmentServer(tests.Fixture.Topology["Shop"]);
 
-        await tests.RunAsync(() => QueryAsync(tests.Fixture.Services.GetRequiredService<IConfiguration>()));
+        var (_, problems) = await tests.TryRunAsync(UseBothAsync, [tests.Fixture]);
 
-        Assert.Contains($"has connected to PostgreSQL at {development.Address}", Assert.Single(_console), StringComparison.Ordinal);
+        Assert.Contains("Settings[\"Reports:Database\"]", Assert.Single(problems).Message, StringComparison.Ordinal);
+
+        async Task UseBothAsync()
+        {
+            await using var copy = tests.Fixture.Copy(builder =>
+            {
+                builder.Configuration.AddInMemoryCollection([new("Reports:Database", development.ConnectionString)]);
+                return builder.Build().RunAsync();
+            });
+            copy.StartServer();
+            Query(unknown.ConnectionString);
+            Assert.Throws<NpgsqlException>(() => Query(development.ConnectionString));
+            Assert.False(development.HasAccepted);
+        }
     }
 
     [Fact]
@@ -107,33 +119,6 @@ public sealed class ForeignConnectionTests
         }
 
         Assert.StartsWith("[Scripted] The application has never connected to Reports", Assert.Single(_console), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_connection_string_without_a_port_gets_a_warning_unless_it_is_for_another_product()
-    {
-        Dictionary<string, string?> values = new()
-        {
-            ["Store:Plain"] = "Server=db.invalid;Database=dev;User Id=dev",
-            ["Store:Short"] = "server=db.invalid;db=dev;uid=dev",
-            ["Store:Trusting"] = "Server=db.invalid;Database=dev;Username=dev;Trust Server Certificate=true",
-            ["Other:Trusted"] = "Server=db.invalid;Database=dev;Trusted_Connection=True",
-            ["Other:Certificate"] = "Server=db.invalid;Database=dev;User Id=dev;Trust Server Certificate=true",
-            ["Other:Administrator"] = "Server=db.invalid;Database=dev;User Id=sa",
-            ["Other:Comma"] = "Server=db.invalid,1444;Database=dev",
-            ["Other:Instance"] = @"Server=db.invalid\SQLEXPRESS;Database=dev",
-            ["Other:MySql"] = "Server=db.invalid;Port=3306;Database=dev",
-        };
-        await using var tests = Run(() => new Scripted(new PostgresSpec { Name = "Shop" }).With(builder =>
-        {
-            builder.Configuration.AddInMemoryCollection(values);
-            return ScriptedProgram.Serve(configuration => Task.FromResult(values.Keys.Select(key => configuration[key]).ToList()))(builder);
-        }));
-
-        await tests.RunAsync(async () => (await RequestAsync(tests.Fixture)).EnsureSuccessStatusCode());
-
-        Assert.Equal(["Store:Plain", "Store:Short", "Store:Trusting"], _console.Select(line => line.Split('"')[1]));
-        Assert.All(_console, line => Assert.Contains("may lead to PostgreSQL at db.invalid:5432", line, StringComparison.Ordinal));
     }
 
     [Theory]

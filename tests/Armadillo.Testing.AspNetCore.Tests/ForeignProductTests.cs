@@ -6,6 +6,7 @@ using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Redis;
 using Microsoft.Extensions.Configuration;
 using MongoDB.Driver;
+using MongoDB.Driver.Core.Events;
 using MySqlConnector;
 using Npgsql;
 using RabbitMQ.Client;
@@ -45,6 +46,7 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
     [InlineData("Store", "Host={host};Database={tenant}")]
     [InlineData("Store", "Data Source=shop.db")]
     [InlineData("Store", "Server=localhost,1433;Database=shop;User Id=sa")]
+    [InlineData("Store", "Server=localhost;Database=shop")]
     [InlineData("Store", "Host=mail.invalid;Port=25")]
     [InlineData("reports:Database", "Host=allowed.invalid;Database=shop")]
     [InlineData("Store", "redis://allowed.invalid:7000")]
@@ -83,36 +85,35 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
     }
 
     [Theory]
-    [InlineData("Pg", true)]
-    [InlineData("My", true)]
-    [InlineData("Mongo", true)]
-    [InlineData("Cache", false)]
-    [InlineData("Bus", false)]
-    [InlineData("My", true, "MySql.Data")]
-    public async Task A_connection_to_a_replaced_address_is_found_and_one_to_the_fixture_is_not(
-        string server, bool isRefused, string? otherDriver = null)
+    [InlineData("Pg")]
+    [InlineData("My")]
+    [InlineData("Mongo")]
+    [InlineData("Cache")]
+    [InlineData("Bus")]
+    [InlineData("My", "MySql.Data")]
+    public async Task A_connection_to_a_replaced_address_is_refused_and_one_to_the_fixture_is_not(string server, string? otherDriver = null)
     {
         using var development = new DevelopmentServer(shop.Topology[server]);
         var key = $"ConnectionStrings:{server}";
-        var hasWorked = false;
 
         await StartAsync(key, development.ConnectionString, own => UseAsync(otherDriver ?? server, own));
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync(key, development.ConnectionString, async _ =>
-        {
-            await UseAsync(otherDriver ?? server, development.ConnectionString);
-            hasWorked = true;
-        }));
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => StartAsync(key, development.ConnectionString, _ => UseAsync(otherDriver ?? server, development.ConnectionString)));
 
         Assert.Contains($"at {development.Address}, and not to a server of Products", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(isRefused, !hasWorked);
+        Assert.False(development.HasAccepted);
     }
 
     private static async Task UseAsync(string server, string connectionString)
     {
         if (server == "Mongo")
         {
-            using var client = new MongoClient(connectionString);
-            await client.GetDatabase("shop").GetCollection<object>("orders").CountDocumentsAsync("{}");
+            // The driver would look for a server for 30 s.
+            var failure = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var settings = MongoClientSettings.FromConnectionString(connectionString);
+            settings.ClusterConfigurator = cluster => cluster.Subscribe<ServerHeartbeatFailedEvent>(_ => failure.TrySetCanceled());
+            using var client = new MongoClient(settings);
+            await await Task.WhenAny(client.GetDatabase("shop").GetCollection<object>("orders").CountDocumentsAsync("{}"), failure.Task);
         }
         else if (server == "Cache")
         {

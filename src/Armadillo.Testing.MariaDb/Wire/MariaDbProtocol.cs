@@ -31,7 +31,6 @@ public sealed class MariaDbProtocol : ICancellingProtocol
         Schemes = ["mysql", "mariadb"],
         IsConnectionString = static keywords => keywords.ContainsKey("Server") && keywords.ContainsKey("Database")
             && keywords.GetValueOrDefault("Port") is not (null or "5432"),
-        HostKeywords = ["Server", "Host", "Data Source", "DataSource", "Address", "Addr", "Network Address"],
     };
 
     /// <inheritdoc/>

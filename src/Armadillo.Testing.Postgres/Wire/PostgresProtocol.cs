@@ -30,7 +30,6 @@ public sealed class PostgresProtocol : ICancellingProtocol
         Schemes = ["postgres", "postgresql"],
         IsConnectionString = static keywords => keywords.ContainsKey("Host") && keywords.ContainsKey("Database")
             && keywords.GetValueOrDefault("Port") is not ("3306" or "8123" or "8443" or "9000"),
-        HostKeywords = ["Host", "Server"],
         PoolerRole = "pgbouncer",
     };
 

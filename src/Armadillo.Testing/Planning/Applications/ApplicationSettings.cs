@@ -27,7 +27,7 @@ internal sealed class ApplicationSettings
     public string EnvironmentName { get; }
 
     /// <summary>The content of its settings files; empty when one is invalid, which the application reports better.</summary>
-    public IConfiguration Configuration { get; }
+    public IConfigurationRoot Configuration { get; }
 
     /// <summary>Adds the variables for the environment that are missing, so that web applications and workers get the same one.</summary>
     public IEnumerable<KeyValuePair<string, string>> AddEnvironmentTo(IEnumerable<KeyValuePair<string, string>> variables)
@@ -35,6 +35,22 @@ internal sealed class ApplicationSettings
         var own = variables.ToList();
         var name = FindEnvironment(own) ?? EnvironmentName;
         return [.. _environmentVariables.Select(variable => KeyValuePair.Create(variable, name)), .. own];
+    }
+
+    /// <summary>Returns the values of each settings file, and those of the variables that the application inherits or gets.</summary>
+    /// <param name="variables">The variables of its spec.</param>
+    public IEnumerable<ApplicationSetting> List(IEnumerable<KeyValuePair<string, string>> variables)
+    {
+        var inherited = new ConfigurationBuilder().AddEnvironmentVariables().Build();
+        return
+        [
+            .. from provider in Configuration.Providers.Concat(inherited.Providers)
+               from entry in new ConfigurationRoot([provider]).AsEnumerable()
+               where entry.Value is not null
+               select new ApplicationSetting(entry.Key, entry.Value!, IsOfSpec: false),
+            .. from variable in variables
+               select new ApplicationSetting(variable.Key.Replace("__", ":", StringComparison.Ordinal), variable.Value, IsOfSpec: true),
+        ];
     }
 
     private static string? FindEnvironment(IEnumerable<KeyValuePair<string, string>> variables) => _environmentVariables

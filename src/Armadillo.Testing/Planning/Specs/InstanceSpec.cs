@@ -224,6 +224,12 @@ public sealed record InstanceSpec
     /// <summary>Whether a startup hook makes failure points of its activities.</summary>
     internal bool ObservesActivities { get; init; }
 
+    /// <summary>Lists the settings of a .NET application that can load the startup hook; null for any other instance.</summary>
+    internal Func<IEnumerable<ApplicationSetting>>? ListSettings { get; init; }
+
+    /// <summary>Whether its directory has rules for the startup hook, which then keeps it from foreign servers.</summary>
+    internal bool RefusesForeignServers { get; init; }
+
     /// <summary>How much slower it is than usual, because it runs under another program.</summary>
     internal double TimeoutMultiplier { get; init; } = 1;
 
@@ -328,6 +334,12 @@ public sealed record PortSpec(string Name, int? Number = null)
 /// <param name="Endpoint">Where it listens.</param>
 /// <param name="Process">Its process, if it runs on this machine and its exit should count as a crash. Default: only its health is monitored.</param>
 internal sealed record ExternalServer(Uri Endpoint, ProcessIdentity? Process = null);
+
+/// <summary>A value in the configuration of an application, which another source may hide.</summary>
+/// <param name="Key">The key, with colons.</param>
+/// <param name="Value">The value.</param>
+/// <param name="IsOfSpec">Whether the spec sets it.</param>
+internal sealed record ApplicationSetting(string Key, string Value, bool IsOfSpec);
 
 /// <summary>A command that shows the state of a running instance, for example <c>new("redis-cli", "-p", "{port}", "info")</c>.</summary>
 /// <param name="Program">The path of the executable, or its name on PATH. For a container: in its image.</param>

@@ -1,3 +1,4 @@
+using Armadillo.FailurePoints;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Plans;
@@ -53,21 +54,27 @@ internal sealed class InstanceFailurePoints : IRequestTarget
         return listener;
     }
 
-    /// <summary>Returns the environment of a launch with what activates the failure points.</summary>
+    /// <summary>Returns the environment of a launch with what activates the failure points and the startup hook.</summary>
     public IReadOnlyDictionary<string, string> Activate(IReadOnlyDictionary<string, string> environment, FailurePointListener? listener)
     {
-        if (listener is null)
+        var spec = _parts.Plan.Spec;
+        if (listener is null && !spec.RefusesForeignServers)
         {
             return environment;
         }
 
         var variables = new Dictionary<string, string>(environment, StringComparer.Ordinal);
-        foreach (var (name, value) in listener.Variables)
+        foreach (var (name, value) in listener?.Variables ?? [])
         {
             variables[name] = value;
         }
 
-        if (_parts.Plan.Spec.ObservesActivities)
+        if (spec.ObservesActivities)
+        {
+            variables[TestHostClient.ActivitiesVariable] = "true";
+        }
+
+        if (spec.ObservesActivities || spec.RefusesForeignServers)
         {
             var hook = StartupHookFile.Unpack(_parts.Plan.Allocation.Directories.Root);
             var others = variables.GetValueOrDefault(HooksVariable);

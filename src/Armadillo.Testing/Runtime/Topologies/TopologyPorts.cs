@@ -6,6 +6,19 @@ namespace Armadillo.Testing.Topologies;
 internal static class TopologyPorts
 {
     private static readonly ConcurrentDictionary<int, WeakReference<Topology>> _topologies = [];
+    private static readonly ConcurrentDictionary<Uri, bool> _existingServers = [];
+
+    /// <summary>The addresses of the servers that topologies have used without starting them.</summary>
+    public static ICollection<Uri> ExistingServers => _existingServers.Keys;
+
+    /// <summary>Notes the existing servers of a spec. The library connects to them while it plans the topology.</summary>
+    public static void AddExistingServers(TopologySpec spec)
+    {
+        foreach (var server in spec.Instances.Select(instance => instance.External).OfType<ExternalServer>())
+        {
+            _existingServers[server.Endpoint] = true;
+        }
+    }
 
     public static void Add(Topology topology)
     {

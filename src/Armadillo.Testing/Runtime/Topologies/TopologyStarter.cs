@@ -38,8 +38,12 @@ internal sealed partial class TopologyStarter(TopologyServices services) : ITopo
     private readonly ConcurrentDictionary<Topology, byte> _topologies = new();
     private readonly ILogger _logger = new FaultTolerantLogger(services.LoggerFactory.CreateLogger("Armadillo.Testing.TopologyStarter"));
 
-    public Task<TopologyPlan> PlanAsync(TopologySpec spec, CancellationToken cancellationToken = default) =>
-        services.Planner.PlanAsync(spec, () => services.CreateDeadlines().Within(spec.StartTimeout), cancellationToken);
+    public Task<TopologyPlan> PlanAsync(TopologySpec spec, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(spec);
+        TopologyPorts.AddExistingServers(spec);
+        return services.Planner.PlanAsync(spec, () => services.CreateDeadlines().Within(spec.StartTimeout), cancellationToken);
+    }
 
     public Task<Topology> StartAsync(TopologySpec spec, CancellationToken cancellationToken = default) => StartAsync(spec, static _ => { }, cancellationToken);
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
+using System.Net.Sockets;
 using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.ForeignServers;
@@ -9,84 +9,79 @@ namespace Armadillo.Testing.ForeignServers;
 /// <summary>A connection that an application has opened or used.</summary>
 /// <param name="Address">The address, with a port.</param>
 /// <param name="Driver">A server of the fixture whose driver has reported the connection; null for a socket.</param>
-/// <param name="HasFailed">Whether the attempt to connect has failed.</param>
-internal readonly record struct ObservedConnection(HostAndPort Address, FixtureServer? Driver, bool HasFailed = false)
-{
-    /// <summary>Whether the caller is test code, which may or may not be calling a service of the application.</summary>
-    public bool IsOfTest { get; init; }
-}
+internal readonly record struct ObservedConnection(HostAndPort Address, FixtureServer? Driver);
 
 /// <summary>
-/// Reports the activities of sockets and drivers to the <see cref="ApplicationWatch"/> of the calling code. Sockets show new connections
-/// of any driver, and drivers also show pooled connections. There is one listener for each source, however many applications run.
+/// Refuses connections to foreign servers. Sockets show the new connections of any code. The activities of drivers also show the product
+/// and the pooled connections, which only the <see cref="ApplicationWatch"/> of the calling code judges.
 /// </summary>
 internal static class ConnectionListener
 {
-    private const string Purpose = "check which server an application uses";
+    private const string Purpose = "check which server a connection leads to";
     private const string SocketSource = "System.Net.Sockets";
-    private const string CallerProperty = "armadillo.caller";
 
-    private static readonly ConcurrentDictionary<string, Lazy<ActivityListener>> _listeners = [];
+    private static readonly ConcurrentDictionary<string, Lazy<ActivityListener>> _drivers = [];
+    private static readonly Lazy<SocketConnects> _sockets = new(RegisterForSockets);
 
-    public static void Listen(IEnumerable<string> driverSources)
+    /// <summary>The address to which this thread is about to connect.</summary>
+    [ThreadStatic]
+    private static HostAndPort? _connecting;
+
+    public static void ListenToSockets() => _ = _sockets.Value;
+
+    public static void ListenToDrivers(IEnumerable<string> sources)
     {
-        foreach (var source in driverSources.Append(SocketSource))
+        foreach (var source in sources)
         {
-            _ = _listeners.GetOrAdd(source, static name => new Lazy<ActivityListener>(() => Register(name))).Value;
+            _ = _drivers.GetOrAdd(source, static name => new Lazy<ActivityListener>(() => RegisterForDriver(name))).Value;
         }
     }
 
-    private static ActivityListener Register(string source)
+    /// <summary>Only the event has the address in time, and only the sampling of the activity, which follows it, can throw.</summary>
+    private static SocketConnects RegisterForSockets()
     {
-        var listener = source == SocketSource ? CreateForSockets() : CreateForDriver(source);
+        HookBoundary.Listen(Purpose, new ActivityListener
+        {
+            ShouldListenTo = static source => source.Name.EndsWith(SocketSource, StringComparison.Ordinal),
+            Sample = SampleSocket,
+        });
+        return new SocketConnects(static address => _connecting = address);
+    }
+
+    private static ActivityListener RegisterForDriver(string name)
+    {
+        var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == name,
+            Sample = SampleDriver,
+            ActivityStopped = OnDriverStopped,
+        };
         HookBoundary.Listen(Purpose, listener);
         return listener;
     }
 
-    private static ActivityListener CreateForSockets() => new()
+    private static ActivitySamplingResult SampleSocket(ref ActivityCreationOptions<ActivityContext> options)
     {
-        ShouldListenTo = static source => source.Name.EndsWith(SocketSource, StringComparison.Ordinal),
-        Sample = static (ref _) => ApplicationWatch.Current is null ? ActivitySamplingResult.None : ActivitySamplingResult.AllData,
-
-        // The activity may end outside the execution context of the caller.
-        ActivityStarted = static activity => activity.SetCustomProperty(CallerProperty, ExecutionContext.Capture()),
-        ActivityStopped = static activity =>
+        var connecting = _connecting;
+        _connecting = null;
+        if (connecting is { } address && FindRefusal(address) is { } refusal)
         {
-            if (activity.GetCustomProperty(CallerProperty) is ExecutionContext caller)
-            {
-                ExecutionContext.Run(caller, static state => OnSocketConnected((Activity)state!), activity);
-            }
-        },
-    };
-
-    private static ActivityListener CreateForDriver(string name) => new()
-    {
-        ShouldListenTo = source => source.Name == name,
-        Sample = SampleDriver,
-        ActivityStopped = OnDriverStopped,
-    };
-
-    private static void OnSocketConnected(Activity activity)
-    {
-        if (IPAddress.TryParse(activity.GetTagItem("network.peer.address") as string, out var host)
-            && activity.GetTagItem("network.peer.port") is int port)
-        {
-            var address = new HostAndPort($"{(host.IsIPv4MappedToIPv6 ? host.MapToIPv4() : host)}", port);
-            var hasFailed = activity.Status == ActivityStatusCode.Error;
-            ApplicationWatch.Current?.Check(new ObservedConnection(address, Driver: null, hasFailed), canRefuse: false);
+            // Every driver expects this type, also on its own threads.
+            throw HookBoundary.AsRefusal(new SocketException((int)SocketError.ConnectionRefused, refusal));
         }
+
+        return ActivitySamplingResult.None;
     }
+
+    private static string? FindRefusal(HostAndPort address) => HookBoundary.Get(
+        Purpose,
+        () => ApplicationWatch.Current?.Check(new ObservedConnection(address, Driver: null)) ?? ForeignServerGuard.Check(address),
+        fallback: $"A connection to {address} was refused, because the library could not check whether it leads to a foreign server.");
 
     private static ActivitySamplingResult SampleDriver(ref ActivityCreationOptions<ActivityContext> options)
     {
-        if (ApplicationWatch.Current is not { } watch)
+        if (ApplicationWatch.Current is not { } watch || watch.FindDriver(options.Source.Name) is not { Tracing: { } tracing } driver)
         {
-            return ActivitySamplingResult.None;
-        }
-
-        if (watch.FindDriver(options.Source.Name) is not { Tracing: { } tracing } driver)
-        {
-            watch.CheckCommand(options.Source.Name);
             return ActivitySamplingResult.None;
         }
 
@@ -94,11 +89,11 @@ internal static class ConnectionListener
         if (FindAddress(driver, tags) is { } address)
         {
             // The command has not been sent yet.
-            watch.Check(new ObservedConnection(address, driver), canRefuse: true);
-            return ActivitySamplingResult.None;
+            return watch.Check(new ObservedConnection(address, driver)) is { } refusal
+                ? throw ForeignServerCheck.CreateRefusal(refusal)
+                : ActivitySamplingResult.None;
         }
 
-        watch.CheckCommand(options.Source.Name);
         var namesServerLater = tracing.NeedsActivity?.Invoke(options.Name, tags) is true
             || tracing.OpensConnection?.Invoke(options.Name) is true;
         return namesServerLater ? ActivitySamplingResult.AllData : ActivitySamplingResult.None;
@@ -109,10 +104,11 @@ internal static class ConnectionListener
         if (activity.Status != ActivityStatusCode.Error
             && ApplicationWatch.Current is { } watch
             && watch.FindDriver(activity.Source.Name) is { } driver
-            && FindAddress(driver, activity.TagObjects) is { } address)
+            && FindAddress(driver, activity.TagObjects) is { } address
+            && watch.Check(new ObservedConnection(address, driver)) is { } refusal
+            && driver.Tracing!.OpensConnection?.Invoke(activity.OperationName) is true)
         {
-            var canRefuse = driver.Tracing!.OpensConnection?.Invoke(activity.OperationName) is true;
-            watch.Check(new ObservedConnection(address, driver), canRefuse);
+            throw ForeignServerCheck.CreateRefusal(refusal);
         }
     }
 

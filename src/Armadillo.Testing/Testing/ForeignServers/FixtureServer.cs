@@ -30,9 +30,6 @@ internal sealed class FixtureServer
 
     public DriverTracing? Tracing { get; }
 
-    /// <summary>The activity sources of all drivers for the product.</summary>
-    public IReadOnlyList<string> SourceNames => Tracing is null ? [] : [Tracing.SourceName, .. Tracing.OtherSourceNames];
-
     /// <summary>Whether any client has used a link to the server. Also true without links, because nothing is known then.</summary>
     public bool MayHaveHadClients => !_instances.Exists(instance => instance.Plan.Allocation.HasClientLink)
         || _instances.Exists(instance => _topology.Parts.AnyLinks?.WasUsed(instance.Name) ?? true)

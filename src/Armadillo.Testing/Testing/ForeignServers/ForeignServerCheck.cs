@@ -16,7 +16,6 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, Action<string
     /// <summary>The connections that have been judged, with null for the allowed ones.</summary>
     private readonly ConcurrentDictionary<ObservedConnection, ForeignUse?> _connectionVerdicts = [];
     private readonly ConditionalWeakTable<ConfiguredValue, StrongBox<ForeignUse?>> _valueVerdicts = [];
-    private readonly ConcurrentDictionary<string, bool> _shownSuspicions = [];
     private ImmutableList<ForeignUse> _findings = [];
 
     public IReadOnlyList<ForeignUse> Findings => _findings;
@@ -26,53 +25,25 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, Action<string
 
     public bool HasJudged(ObservedConnection connection) => _connectionVerdicts.ContainsKey(connection);
 
-    /// <summary>Checks a value of the configuration that the application reads. A mere suspicion is only a warning.</summary>
+    /// <summary>Checks a value of the configuration that the application reads.</summary>
+    /// <exception cref="InvalidOperationException">The value leads to a foreign server.</exception>
     public void CheckValue(ConfiguredValue value)
     {
-        var use = _valueVerdicts.GetOrAdd(value, static (read, rules) => new StrongBox<ForeignUse?>(rules.FindUse(read)), rules).Value;
-        if (use is { IsSuspicion: false })
+        var verdict = _valueVerdicts.GetOrAdd(value, static (read, rules) => new StrongBox<ForeignUse?>(rules.FindUse(read)), rules);
+        if (Report(verdict.Value) is { } refusal)
         {
-            Report(use, canRefuse: true);
-        }
-        else if (use is not null && _shownSuspicions.TryAdd(use.Message, true))
-        {
-            warn(use.Message);
+            throw CreateRefusal(refusal);
         }
     }
 
     /// <summary>Checks a connection of the application.</summary>
-    /// <param name="connection">The connection.</param>
-    /// <param name="canRefuse">Whether the driver can handle an exception at this point, and has sent no command yet.</param>
-    public void CheckConnection(ObservedConnection connection, bool canRefuse)
+    /// <returns>The reason to refuse it; null for none.</returns>
+    public string? CheckConnection(ObservedConnection connection)
     {
-        if (_connectionVerdicts.GetOrAdd(connection, static (opened, rules) => rules.FindUse(opened), rules) is { } use)
-        {
-            Report(use, canRefuse);
-        }
-    }
+        var use = _connectionVerdicts.GetOrAdd(connection, static (opened, rules) => rules.FindUse(opened), rules);
 
-    /// <summary>
-    /// Checks a connection of test code that has the application's services. A test may have its own, so this only warns.
-    /// </summary>
-    public void CheckConnectionOfTest(ObservedConnection connection)
-    {
-        if (_connectionVerdicts.TryAdd(connection, null) && rules.FindUse(connection) is { IsTestServer: false } use)
-        {
-            warn(use.Message);
-        }
-    }
-
-    /// <summary>
-    /// Refuses a command that does not name its server, once the application has connected to a foreign one. The connection itself cannot
-    /// be refused, because a socket shows its address too late.
-    /// </summary>
-    /// <param name="source">The name of the driver's activity source.</param>
-    public void CheckCommand(string source)
-    {
-        if (_findings.Find(use => use.OpenFor?.SourceNames.Contains(source) is true) is { } use)
-        {
-            Report(use, canRefuse: true);
-        }
+        // A test may give the application a closed port on purpose.
+        return use is { IsStatedByTest: true } && ForeignServerRules.IsClosed(connection.Address) ? null : Report(use);
     }
 
     /// <inheritdoc cref="ApplicationWatch.ThrowIfRefused"/>
@@ -80,26 +51,27 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, Action<string
     {
         if (_findings.Find(MustRefuse) is { } finding)
         {
-            throw CreateRefusal(finding);
+            throw CreateRefusal(finding.Message);
         }
     }
 
-    private static InvalidOperationException CreateRefusal(ForeignUse use) =>
-        HookBoundary.AsRefusal(new InvalidOperationException(use.Message));
+    public static InvalidOperationException CreateRefusal(string message) => HookBoundary.AsRefusal(new InvalidOperationException(message));
 
     /// <summary>The server of another fixture is not refused, but its use still fails the test at its end.</summary>
     private static bool MustRefuse(ForeignUse use) => !use.IsTestServer;
 
-    private void Report(ForeignUse use, bool canRefuse)
+    private string? Report(ForeignUse? use)
     {
+        if (use is null)
+        {
+            return null;
+        }
+
         if (ImmutableInterlocked.Update(ref _findings, all => all.Contains(use) ? all : all.Add(use)))
         {
             warn(use.Message);
         }
 
-        if (canRefuse && MustRefuse(use))
-        {
-            throw CreateRefusal(use);
-        }
+        return MustRefuse(use) ? use.Message : null;
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.NetworkInformation;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Topologies;
 
@@ -9,11 +10,8 @@ namespace Armadillo.Testing.ForeignServers;
 /// <param name="IsTestServer">Whether another fixture runs the server, so that no lasting data is at risk.</param>
 internal sealed record ForeignUse(string Message, bool IsTestServer = false)
 {
-    /// <summary>Whether the evidence allows only a warning.</summary>
-    public bool IsSuspicion { get; init; }
-
-    /// <summary>The server whose drivers must send no further command, because a connection to the foreign server is open.</summary>
-    public FixtureServer? OpenFor { get; init; }
+    /// <summary>Whether test code has given the address to the application.</summary>
+    public bool IsStatedByTest { get; init; }
 }
 
 /// <summary>Decides whether a configured value or a connection leads to a foreign server of a product that the fixture provides.</summary>
@@ -26,12 +24,45 @@ internal sealed class ForeignServerRules(
 {
     private readonly ConcurrentDictionary<string, bool> _readKeys = new(StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>The last list of the values with an address. While the application starts, only its own code may list them.</summary>
+    private volatile List<ConfiguredValue>? _values = [];
+
+    /// <summary>Returns whether an address is on this machine, and nothing listens there.</summary>
+    public static bool IsClosed(HostAndPort address) => address.IsLoopback
+        && !Array.Exists(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(), listener => listener.Port == address.Port);
+
+    /// <summary>Notes that the configuration is complete, so that any thread may list it.</summary>
+    public void NoteStarted() => _values = null;
+
+    /// <summary>Returns whether an allowed value leads to an address. Any code may ask.</summary>
+    public bool Allows(HostAndPort address) => FindValues(_values ?? ListValues(), address).Exists(IsAllowed);
+
+    /// <summary>Returns a value of the application that leads to an address, with the server of its product. Any code may ask.</summary>
+    public (FixtureServer Server, ConfiguredValue Value)? FindConfigured(HostAndPort address)
+    {
+        var values = _values ?? ListValues();
+        var identified = FindValues(values, address).FindAll(value => value.Origin != ValueOrigin.Test);
+        if (FindServer(address, identified) is not { } server)
+        {
+            return null;
+        }
+
+        return (FindSource(values, address, server) ?? identified.FirstOrDefault()) is { } value ? (server, value) : null;
+    }
+
+    public string DescribeSource(FixtureServer server, ConfiguredValue value) =>
+        $"If the address comes from {value.Key}, add this to the constructor of {fixture}: {server.WriteSettings(value)}";
+
     public ForeignUse? FindUse(ConfiguredValue read)
     {
         _readKeys.TryAdd(read.Key, true);
-        var certain = FindServer(read);
-        var server = certain ?? FindPossibleServer(read);
-        if (read.Origin != ValueOrigin.Application || server is null)
+        if (read is { Origin: ValueOrigin.Allowed, Value.Addresses.Count: > 0 })
+        {
+            // A driver may connect on a thread that does not belong to the application.
+            ListValues();
+        }
+
+        if (read.Origin != ValueOrigin.Application || FindServer(read) is not { } server)
         {
             return null;
         }
@@ -46,12 +77,10 @@ internal sealed class ForeignServerRules(
             }
 
             // An allowed key does not excuse another key, which may name another database on the same server.
-            if (!FindValues(address, product.DefaultPort).Exists(value => value.Origin == ValueOrigin.AllowedAddress))
+            if (!FindValues(ListValues(), address).Exists(value => value.Origin == ValueOrigin.AllowedAddress))
             {
-                var leads = certain is null ? "may lead" : "leads";
-                var message = $"The application reads {read.Key}, which {leads} to {product.ProductName} at {address}, "
-                    + $"and not to a server of {fixture}. {DescribeReplacement(server, read)}";
-                return new ForeignUse(message) { IsSuspicion = certain is null };
+                return new ForeignUse($"The application reads {read.Key}, which leads to {product.ProductName} at {address}, "
+                    + $"and not to a server of {fixture}. {DescribeReplacement(server, read)}");
             }
         }
 
@@ -59,7 +88,7 @@ internal sealed class ForeignServerRules(
     }
 
     /// <summary>Returns the code that gives a value the address of the fixture's server of the same product; null without one.</summary>
-    public string? WriteSettings(ConfiguredValue value) => (FindServer(value) ?? FindPossibleServer(value))?.WriteSettings(value);
+    public string? WriteSettings(ConfiguredValue value) => FindServer(value)?.WriteSettings(value);
 
     public ForeignUse? FindUse(ObservedConnection connection)
     {
@@ -69,9 +98,9 @@ internal sealed class ForeignServerRules(
             return null;
         }
 
-        var server = connection.Driver ?? servers.Find(server => server.Product!.DefaultPort == address.Port);
-        var values = FindValues(address, server?.Product!.DefaultPort);
-        if (values.Exists(value => value.Origin is ValueOrigin.Allowed or ValueOrigin.AllowedAddress))
+        var all = ListValues();
+        var values = FindValues(all, address);
+        if (values.Exists(IsAllowed))
         {
             return null;
         }
@@ -82,29 +111,21 @@ internal sealed class ForeignServerRules(
             return isStatedByTest ? null : JudgeOtherTopology(other, address);
         }
 
-        if (connection.HasFailed)
+        if (!isStatedByTest && TopologyPorts.WasUsed(address.Port!.Value) && IsClosed(address))
         {
-            var wasTestServer = address.IsLoopback && TopologyPorts.WasUsed(address.Port!.Value);
-            return wasTestServer && !isStatedByTest ? DescribeStaticState("has tried to connect to a stopped server") : null;
+            return DescribeStaticState("has tried to connect to a stopped server");
         }
 
-        server ??= servers.Find(server => values.Exists(value => Identifies(value, server)));
-        if (server is null)
-        {
-            return null;
-        }
-
-        if (connection.IsOfTest)
-        {
-            return JudgeTestCode(server, address);
-        }
-
-        return DescribeConnection(server, address, values) with { OpenFor = server };
+        return (connection.Driver ?? FindServer(address, values)) is { } server
+            ? DescribeConnection(server, address, values.Find(value => value.Origin == ValueOrigin.Test), FindSource(all, address, server))
+            : null;
     }
 
     /// <summary>Returns a key that leads to an address and that the application has read, preferably the usual one; else null.</summary>
-    public string? FindReadKey(HostAndPort address, FixtureServer server) => FindValues(address, defaultPort: null)
+    public string? FindReadKey(HostAndPort address, FixtureServer server) => FindValues(ListValues(), address)
         .Where(value => _readKeys.ContainsKey(value.Key) && value.PortKey is null).MaxBy(value => NamesServer(value, server))?.Key;
+
+    private static bool IsAllowed(ConfiguredValue value) => value.Origin is ValueOrigin.Allowed or ValueOrigin.AllowedAddress;
 
     private static Topology? FindTopology(HostAndPort address) => address.IsLoopback ? TopologyPorts.Find(address.Port!.Value) : null;
 
@@ -137,19 +158,34 @@ internal sealed class ForeignServerRules(
         servers.Where(server => value.Value.BelongsTo(server.Product!) || IsAddressUnderProductName(value, server))
             .MaxBy(server => NamesServer(value, server));
 
-    private FixtureServer? FindPossibleServer(ConfiguredValue value) =>
-        servers.Where(server => value.Value.MayBelongTo(server.Product!)).MaxBy(server => NamesServer(value, server));
+    private FixtureServer? FindServer(HostAndPort address, List<ConfiguredValue> values) =>
+        servers.Find(server => server.Product!.DefaultPort == address.Port)
+        ?? servers.Find(server => values.Exists(value => Identifies(value, server)));
 
     private bool IsOwn(HostAndPort address) => topology.Instances.Any(instance => FixtureServer.IsAt(instance, address));
 
-    private List<ConfiguredValue> FindValues(HostAndPort address, int? defaultPort)
+    private List<ConfiguredValue> ListValues()
     {
         using var reading = ConfigurationReads.Begin();
-        return [.. listValues().Where(value => value.LeadsTo(address, MayOmitPort(value) ? defaultPort : null))];
+        return _values = [.. listValues().Where(value => value.Value.Addresses.Count > 0)];
+    }
 
-        // Without a port, a value such as http://localhost does not lead to this product.
-        bool MayOmitPort(ConfiguredValue value) => servers.Exists(server =>
-            server.Product!.DefaultPort == defaultPort && (Identifies(value, server) || value.Value.MayBelongTo(server.Product)));
+    /// <summary>A value without a port leads to the default port only of a product that the value identifies.</summary>
+    private List<ConfiguredValue> FindValues(List<ConfiguredValue> values, HostAndPort address) => values.FindAll(value =>
+    {
+        var mayOmitPort = servers.Exists(server => server.Product!.DefaultPort == address.Port && Identifies(value, server));
+        return value.LeadsTo(address, mayOmitPort ? address.Port : null);
+    });
+
+    /// <summary>Returns the value from which the application has probably got an address, for a message.</summary>
+    private ConfiguredValue? FindSource(List<ConfiguredValue> values, HostAndPort address, FixtureServer server)
+    {
+        var candidates = values.FindAll(value => value.Origin == ValueOrigin.Application
+            && value.LeadsTo(address, value.Value.HasKeywords || Identifies(value, server) ? server.Product!.DefaultPort : null));
+
+        // Not every builder shows its reads. An unread key without a section is usually an unrelated environment variable.
+        return candidates.Find(value => _readKeys.ContainsKey(value.Key))
+            ?? candidates.Find(value => value.Key.Contains(':', StringComparison.Ordinal));
     }
 
     private ForeignUse? JudgeOtherTopology(Topology other, HostAndPort address)
@@ -165,19 +201,6 @@ internal sealed class ForeignServerRules(
         return isProvided ? DescribeStaticState($"has used the {product} server") : null;
     }
 
-    private ForeignUse? JudgeTestCode(FixtureServer server, HostAndPort address)
-    {
-        // A reset that the test asks for goes directly to an existing server.
-        if (topology.Instances.Any(instance => instance.Endpoint?.Port == address.Port))
-        {
-            return null;
-        }
-
-        return new ForeignUse($"Test code that has the application's services has connected to {server.Product!.ProductName} at {address}. "
-            + $"If one of those services did so, it does not use the server of {fixture}. "
-            + $"Otherwise, call AllowForeignServer(\"{address}\") in the constructor.");
-    }
-
     private ForeignUse DescribeStaticState(string use) => new(
         $"The application {use} of another fixture, such as that of another class. That happens when an address or a client is kept in "
         + "static state or in an environment variable, which all applications in the test process share. Use one application for the "
@@ -185,24 +208,20 @@ internal sealed class ForeignServerRules(
         + "To use the server of another fixture on purpose, put its address in Settings.",
         IsTestServer: true);
 
-    private ForeignUse DescribeConnection(FixtureServer server, HostAndPort address, List<ConfiguredValue> values)
+    private ForeignUse DescribeConnection(FixtureServer server, HostAndPort address, ConfiguredValue? stated, ConfiguredValue? source)
     {
-        var cause = $"The application has connected to {server.Product!.ProductName} at {address}, and not to a server of {fixture}.";
+        var cause = $"The application connects to {server.Product!.ProductName} at {address}, and not to a server of {fixture}.";
         var allowance = $"To use that server on purpose, call AllowForeignServer(\"{address}\") in the constructor.";
-        if (values.Find(value => value.Origin == ValueOrigin.Test) is { } stated)
+        if (stated is not null)
         {
-            return new ForeignUse($"{cause} Test code has put that address in {stated.Key}. {DescribeReplacement(server, stated)}");
+            var message = $"{cause} Test code has put that address in {stated.Key}. {DescribeReplacement(server, stated)}";
+            return new ForeignUse(message) { IsStatedByTest = true };
         }
 
         var sentences = new List<string> { cause };
-
-        // Not every builder shows its reads. An unread key without a section is usually an unrelated environment variable.
-        var owns = values.FindAll(value => value.Origin == ValueOrigin.Application);
-        var own = owns.Find(value => _readKeys.ContainsKey(value.Key))
-            ?? owns.Find(value => value.Key.Contains(':', StringComparison.Ordinal));
-        if (own is not null)
+        if (source is not null)
         {
-            sentences.Add($"If the address comes from {own.Key}, add this to the constructor of {fixture}: {server.WriteSettings(own)}");
+            sentences.Add(DescribeSource(server, source));
         }
 
         sentences.Add("The fixture cannot replace an address in code, in a variable that is read directly, or in a separate "

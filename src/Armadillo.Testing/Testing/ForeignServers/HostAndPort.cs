@@ -1,15 +1,19 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 
 namespace Armadillo.Testing.ForeignServers;
 
 /// <summary>The address of a server.</summary>
+/// <remarks>The startup hook compiles this file too.</remarks>
 /// <param name="Host">A host name, an IP address or the path of a Unix socket.</param>
 /// <param name="Port">Null if the address names no port.</param>
 internal readonly record struct HostAndPort(string Host, int? Port)
 {
     public bool IsLoopback => Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
         || (IPAddress.TryParse(Host, out var address) && IPAddress.IsLoopback(address));
+
+    private bool IsName => !IPAddress.TryParse(Host, out _);
 
     /// <summary>Reads <c>host</c> or <c>host:port</c>. Returns null for any other text.</summary>
     public static HostAndPort? Parse(string text)
@@ -31,7 +35,7 @@ internal readonly record struct HostAndPort(string Host, int? Port)
     public static int? ParsePort(string? text) => ushort.TryParse(text, CultureInfo.InvariantCulture, out var port) ? port : null;
 
     /// <summary>Returns whether this configured address stands for an address that a connection has used.</summary>
-    /// <remarks>A socket shows only an IP address, and a hook must not resolve names. So a remote name matches any remote IP.</remarks>
+    /// <remarks>A socket shows only an IP address, and a name may have others each time. So a remote name matches any remote IP.</remarks>
     public bool LeadsTo(HostAndPort used, int? defaultPort)
     {
         if ((Port ?? defaultPort) != used.Port)
@@ -44,8 +48,24 @@ internal readonly record struct HostAndPort(string Host, int? Port)
             return IsLoopback && used.IsLoopback;
         }
 
-        return Host.Equals(used.Host, StringComparison.OrdinalIgnoreCase) || (!IPAddress.IsValid(Host) && IPAddress.IsValid(used.Host));
+        return Host.Equals(used.Host, StringComparison.OrdinalIgnoreCase) || (IsName && !used.IsName);
     }
 
+    /// <summary>Like <see cref="LeadsTo"/>, for an address that must not be refused: its name may also be one of this machine.</summary>
+    public bool Admits(HostAndPort used) =>
+        LeadsTo(used, defaultPort: null) || (Port == used.Port && used.IsLoopback && IsName && ResolvesToLoopback());
+
     public override string ToString() => Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
+
+    private bool ResolvesToLoopback()
+    {
+        try
+        {
+            return Array.Exists(Dns.GetHostAddresses(Host), IPAddress.IsLoopback);
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return false;
+        }
+    }
 }

@@ -24,6 +24,9 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
     /// <summary>Whether a test is using the topology.</summary>
     public bool HasTests => !_tests.IsEmpty;
 
+    /// <summary>Returns whether the topology is used by the test that this object identifies.</summary>
+    public bool HasTest(object? test) => _tests.Contains(test);
+
     /// <summary>Lets a writer watch the topology, and those that replace it, until it is disposed.</summary>
     public void Forward(ProgressWriter writer, Topology topology)
     {

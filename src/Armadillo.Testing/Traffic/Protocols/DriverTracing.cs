@@ -45,8 +45,8 @@ public sealed class DriverTracing
     public string? CountersSince { get; init; }
 
     /// <summary>
-    /// The activity sources of other drivers for the same server. Once an application has connected to a foreign server, their commands
-    /// are refused too. Default: none.
+    /// The activity sources of other drivers for the same server. If there are any, a recording does not take this driver's counter
+    /// for that of all connections. Default: none.
     /// </summary>
     public IReadOnlyList<string> OtherSourceNames { get; init; } = [];
 }

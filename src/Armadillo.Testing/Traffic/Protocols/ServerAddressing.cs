@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Armadillo.Testing.Protocols;
 
-/// <summary>Describes the addresses of a product, so that a fixture notices when its application uses another server.</summary>
+/// <summary>Describes the addresses of a product, so that a fixture can keep its tests from other servers.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ServerAddressing
 {
@@ -19,12 +19,6 @@ public sealed class ServerAddressing
     /// Gets the keywords of a connection string, whose case is ignored, and returns whether they identify the product. Default: never.
     /// </summary>
     public Func<IReadOnlyDictionary<string, string>, bool> IsConnectionString { get; init; } = static _ => false;
-
-    /// <summary>
-    /// The keywords with which the product's drivers name the host. A connection string with one of them may be for another product, so it
-    /// gets only a warning. Default: none.
-    /// </summary>
-    public IReadOnlyList<string> HostKeywords { get; init; } = [];
 
     /// <summary>The role of the product's connection pooler, so that a run can say if nothing has used it. Default: none.</summary>
     public string? PoolerRole { get; init; }

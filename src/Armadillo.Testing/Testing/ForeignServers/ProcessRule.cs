@@ -1,0 +1,35 @@
+using System.Globalization;
+
+namespace Armadillo.Testing.ForeignServers;
+
+/// <summary>Allows or refuses an address in the process of an application. The first rule that matches decides.</summary>
+/// <remarks>The startup hook compiles this file too. It reads the rules from a file beside itself, one on each line.</remarks>
+/// <param name="Address">The address. Its host may be <see cref="AnyHost"/>.</param>
+/// <param name="Refusal">The message, in which <see cref="UsedAddress"/> stands for the address; empty if the address is allowed.</param>
+internal sealed record ProcessRule(HostAndPort Address, string Refusal = "")
+{
+    public const string FileName = "foreign-servers.txt";
+    public const string AnyHost = "*";
+    public const string UsedAddress = "{address}";
+
+    public bool IsRefusal => Refusal.Length > 0;
+
+    public static ProcessRule Parse(string line)
+    {
+        var fields = Array.ConvertAll(line.Split(' '), Uri.UnescapeDataString);
+        return new ProcessRule(new HostAndPort(fields[0], HostAndPort.ParsePort(fields[1])), fields[2]);
+    }
+
+    public bool Matches(HostAndPort used)
+    {
+        if (Address.Host == AnyHost)
+        {
+            return Address.Port == used.Port;
+        }
+
+        return IsRefusal ? Address.LeadsTo(used, defaultPort: null) : Address.Admits(used);
+    }
+
+    public string Format() =>
+        string.Create(CultureInfo.InvariantCulture, $"{Uri.EscapeDataString(Address.Host)} {Address.Port} {Uri.EscapeDataString(Refusal)}");
+}

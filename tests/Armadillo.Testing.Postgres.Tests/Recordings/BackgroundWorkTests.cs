@@ -77,7 +77,7 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
     [Fact]
     public async Task No_statement_is_lost_on_a_connection_that_the_action_shares_with_a_worker()
     {
-        await using var source = NpgsqlDataSource.Create($"{database.ConnectionString};Multiplexing=true;Maximum Pool Size=1");
+        await using var source = NpgsqlDataSource.Create($"{database.ConnectionString};Maximum Pool Size=1");
 
         var sent = await database.RecordRequestsAsync(() => Task.WhenAll(_worker.RunAsync(() => SendAsync(Payment)), SendAsync(Order)));
 

@@ -155,21 +155,16 @@ public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host
     public async Task Too_many_connections_refuse_a_new_one_like_the_real_limit()
     {
         await server.RequestAsync($"PUT vhost-limits/{host.Name}/max-connections {{'value':0}}");
-        var real = await WaitForRefusalAsync();
+        var real = await GetRefusalAsync();
         await server.RequestAsync($"DELETE vhost-limits/{host.Name}/max-connections");
 
         await Points.SetAsync(Requests.Login, RabbitMqErrors.TooManyConnections);
 
-        var injected = await WaitForRefusalAsync();
+        var injected = await GetRefusalAsync();
         Assert.Equal((real.Initiator, real.ReplyCode, real.MethodId), (injected.Initiator, injected.ReplyCode, injected.MethodId));
 
-        // The client does not wait for the broker to open the virtual host.
-        async Task<ShutdownEventArgs> WaitForRefusalAsync()
-        {
-            await using var connection = await ConnectAsync(host.ConnectionString);
-            await server.Topology.WaitForAsync("the broker closes the connection", _ => Task.FromResult(!connection.IsOpen));
-            return connection.CloseReason!;
-        }
+        async Task<ShutdownEventArgs> GetRefusalAsync() =>
+            Assert.IsType<OperationInterruptedException>(await FailToConnectAsync(host.ConnectionString)).ShutdownReason!;
     }
 
     private static Task<IConnection> ConnectAsync(string address) =>

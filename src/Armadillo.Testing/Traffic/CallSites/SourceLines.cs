@@ -97,7 +97,7 @@ internal sealed class SourceLines : IDisposable
     private static bool Awaits(CallFrame frame, List<SequencePoint> points)
     {
         var index = points.FindLastIndex(point => point.Offset <= frame.Offset);
-        if (!frame.Method.IsAsync || index + 1 == points.Count || points[index + 1] is not { IsHidden: true } next)
+        if (!frame.Method.IsStateMachine || index + 1 == points.Count || points[index + 1] is not { IsHidden: true } next)
         {
             return false;
         }

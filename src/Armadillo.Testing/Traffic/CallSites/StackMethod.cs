@@ -23,6 +23,7 @@ internal sealed class StackMethod
     private static readonly string[] _observers =
         ["Armadillo.Testing.CallSites", "Armadillo.Testing.Recordings", "Armadillo.Testing.Sweeps"];
 
+    private static readonly string[] _contextChanges = ["OnValue", "Restore"];
     private static readonly string[] _pipelines = ["Microsoft.AspNetCore.", "MediatR."];
     private static readonly string[] _nextSteps = ["RequestDelegate", "EndpointFilterDelegate", "ActionExecutionDelegate"];
     private static readonly string[] _handlerMethods = ["Handle", "HandleAsync", "Consume", "ConsumeAsync", "Execute", "ExecuteAsync"];
@@ -36,12 +37,14 @@ internal sealed class StackMethod
     public StackMethod(MethodBase method, Type type, AssemblyOwner owner)
     {
         (Definition, Owner) = (method, owner);
-        IsAsync = method.Name == nameof(IAsyncStateMachine.MoveNext) && type.IsAssignableTo(typeof(IAsyncStateMachine));
+        IsStateMachine = method.Name == nameof(IAsyncStateMachine.MoveNext) && type.IsAssignableTo(typeof(IAsyncStateMachine));
+        IsRuntimeAsync = method.MethodImplementationFlags.HasFlag(MethodImplAttributes.Async);
         IsScheduling = type.Assembly == typeof(Task).Assembly && IsSchedulingCode(method, type);
+        IsContextChange = IsScheduling && StartsWithAny(method.Name.Split('.')[^1], _contextChanges);
         IsHookBoundary = (type.DeclaringType ?? type) == typeof(HookBoundary);
         IsObserver = owner == AssemblyOwner.Testing && StartsWithAny($"{type.Namespace}", _observers);
 
-        var name = IsAsync ? type.Name : method.Name;
+        var name = IsStateMachine ? type.Name : method.Name;
         IsLambda = name.Contains(">b__", StringComparison.Ordinal);
         _sourceName = name.TrimStart('<').Split('>')[0];
         _sourceType = type;
@@ -78,7 +81,16 @@ internal sealed class StackMethod
     public AssemblyOwner Owner { get; }
 
     /// <summary>Whether it is the body of an async method.</summary>
-    public bool IsAsync { get; }
+    public bool IsAsync => IsStateMachine || IsRuntimeAsync;
+
+    /// <summary>Whether the compiler has made it from an async method.</summary>
+    public bool IsStateMachine { get; }
+
+    /// <summary>Whether the runtime suspends and resumes it, as it does for most async methods of the framework.</summary>
+    public bool IsRuntimeAsync { get; }
+
+    /// <summary>Whether it only restores an execution context, or reports that.</summary>
+    public bool IsContextChange { get; }
 
     /// <summary>Whether it runs continuations or callbacks. The frames beyond it have completed something, and are no callers.</summary>
     public bool IsScheduling { get; }
@@ -146,5 +158,5 @@ internal sealed class StackMethod
 
     /// <summary>The parameters of an async method are the public fields of its state machine.</summary>
     private IEnumerable<Type> ListInputs(MethodBase method, Type type) =>
-        IsAsync ? type.GetFields().Select(field => field.FieldType) : method.GetParameters().Select(parameter => parameter.ParameterType);
+        IsStateMachine ? type.GetFields().Select(field => field.FieldType) : method.GetParameters().Select(input => input.ParameterType);
 }

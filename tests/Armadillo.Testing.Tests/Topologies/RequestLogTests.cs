@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Armadillo.Testing.Tests.Processes;
 using Microsoft.Extensions.DependencyInjection;
 using static Armadillo.Testing.Tests.Shells;
@@ -46,7 +47,8 @@ public sealed class RequestLogTests() : TestsInDirectory("armadillo-tests-")
         await Assert.ThrowsAsync<HttpRequestException>(() => client.SendAsync(ours));
         await Assert.ThrowsAsync<HttpRequestException>(() => client.SendAsync(foreign));
 
-        Assert.EndsWith("-01", Assert.Single(ours.Headers.GetValues("traceparent")), StringComparison.Ordinal);
+        var context = ActivityContext.Parse(Assert.Single(ours.Headers.GetValues("traceparent")), traceState: null);
+        Assert.True(context.TraceFlags.HasFlag(ActivityTraceFlags.Recorded));
         Assert.False(foreign.Headers.Contains("traceparent"));
         Assert.True(Assert.Single(topology.Parts.Requests.Requests).HasFailed);
     }

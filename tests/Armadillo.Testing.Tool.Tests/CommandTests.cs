@@ -140,7 +140,7 @@ public sealed partial class CommandTests : IAsyncLifetime
     [InlineData("There is no arangod '/no/such'", "up", "single", "--server", "/no/such")]
     [InlineData("Nothing is running.", "logs", "first")]
     [InlineData("There is no file", "open", "/no/such.zip")]
-    [InlineData("Required argument missing", "restart")]
+    [InlineData("Required argument 'server' missing", "restart")]
     public async Task An_invalid_command_fails_with_an_explanation(string expected, params string[] arguments)
     {
         var result = await RunAsync(arguments);

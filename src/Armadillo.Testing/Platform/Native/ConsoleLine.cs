@@ -36,7 +36,7 @@ internal static class ConsoleLine
                     return;
                 }
 
-                if (!HostPlatform.IsLinux && (TestHostPipe.TryWrite(line) || DotnetTestPipe.TryWrite(line)))
+                if (!HostPlatform.IsLinux && TestHostPipe.TryWrite(line))
                 {
                     HasUsedPipe = true;
                     return;

@@ -1,4 +1,6 @@
+using System.Globalization;
 using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
 
 namespace Armadillo.Testing.Containers.Compose;
@@ -8,7 +10,24 @@ internal sealed class ComposeFile(ComposeSource source, ComposeProblems problems
 {
     private const string MergeKey = "<<";
 
-    private readonly HashSet<YamlNode> _openNodes = new(ReferenceEqualityComparer.Instance);
+    /// <summary>Aliases share their value, but what merges or compares two values visits it once for each alias.</summary>
+    private const int MaxValues = 1_000_000;
+
+    /// <summary>The result for each node; null while it is being converted.</summary>
+    private readonly Dictionary<YamlNode, ComposeNode?> _converted = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The number of values in each result, with its aliases expanded.</summary>
+    private readonly Dictionary<ComposeNode, long> _valueCounts = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>What the next node is to the list or mapping around it.</summary>
+    private enum Place
+    {
+        Item,
+
+        Key,
+
+        Value,
+    }
 
     /// <summary>Returns the documents of the file.</summary>
     /// <exception cref="SpecException">It cannot be read, or is not YAML.</exception>
@@ -19,7 +38,8 @@ internal sealed class ComposeFile(ComposeSource source, ComposeProblems problems
         var stream = new YamlStream();
         try
         {
-            stream.Load(parser);
+            ThrowIfKeyIsNoScalar(parser);
+            stream.Load(new Parser(new StringReader(text)));
         }
         catch (YamlException e)
         {
@@ -34,28 +54,67 @@ internal sealed class ComposeFile(ComposeSource source, ComposeProblems problems
         return [.. stream.Documents.Select(document => Convert(document.RootNode)).Where(node => !node.IsNull)];
     }
 
+    /// <summary>The package computes the hash code of each key while it loads, and expands all aliases in the key for that.</summary>
+    private void ThrowIfKeyIsNoScalar(Parser parser)
+    {
+        var scalarAnchors = new HashSet<AnchorName>();
+        var (place, outerPlaces) = (Place.Item, new Stack<Place>());
+        while (parser.MoveNext())
+        {
+            var current = parser.Current!;
+            if (current is MappingEnd or SequenceEnd)
+            {
+                place = outerPlaces.Pop();
+            }
+            else if (current is NodeEvent or AnchorAlias)
+            {
+                var isScalar = current is Scalar || (current is AnchorAlias alias && scalarAnchors.Contains(alias.Value));
+                if (place == Place.Key && !isScalar)
+                {
+                    throw problems.CreateException(source.File, (int)current.Start.Line, "the key is not a text; write it in quotes.");
+                }
+
+                if (current is NodeEvent { Anchor: { IsEmpty: false } anchor })
+                {
+                    _ = isScalar ? scalarAnchors.Add(anchor) : scalarAnchors.Remove(anchor);
+                }
+
+                place = place switch { Place.Key => Place.Value, Place.Value => Place.Key, _ => Place.Item };
+                if (current is MappingStart or SequenceStart)
+                {
+                    outerPlaces.Push(place);
+                    place = current is MappingStart ? Place.Key : Place.Item;
+                }
+            }
+        }
+    }
+
     private ComposeNode Convert(YamlNode node)
     {
-        if (!_openNodes.Add(node))
+        if (!_converted.TryAdd(node, null))
         {
-            throw problems.CreateException(source.File, (int)node.Start.Line, "the anchor contains itself.");
+            return _converted[node] ?? throw problems.CreateException(source.File, (int)node.Start.Line, "the anchor contains itself.");
         }
 
-        try
+        var result = node switch
         {
-            var tag = node.Tag is { IsEmpty: false, IsNonSpecific: false } given && given.Value is ComposeNode.ResetTag or ComposeNode.OverrideTag ? node.Tag.Value : null;
-            return (node switch
-            {
-                YamlMappingNode mapping => Create(node, ComposeKind.Mapping) with { Entries = ConvertEntries(mapping) },
-                YamlSequenceNode sequence => Create(node, ComposeKind.List) with { Items = [.. sequence.Children.Select(Convert)] },
-                _ => ConvertScalar((YamlScalarNode)node),
-            }) with
-            { Tag = tag };
-        }
-        finally
+            YamlMappingNode mapping => Create(node, ComposeKind.Mapping) with { Entries = ConvertEntries(mapping) },
+            YamlSequenceNode sequence => Create(node, ComposeKind.List) with { Items = [.. sequence.Children.Select(Convert)] },
+            _ => ConvertScalar((YamlScalarNode)node),
+        };
+        if (node.Tag is { IsEmpty: false, IsNonSpecific: false, Value: ComposeNode.ResetTag or ComposeNode.OverrideTag })
         {
-            _openNodes.Remove(node);
+            result = result with { Tag = node.Tag.Value };
         }
+
+        _valueCounts[result] = 1 + result.Items.Sum(item => _valueCounts[item]) + result.Entries.Sum(entry => _valueCounts[entry.Value]);
+        if (_valueCounts[result] > MaxValues)
+        {
+            throw problems.CreateException(result, string.Create(
+                CultureInfo.InvariantCulture, $"this has more than {MaxValues:N0} values when its aliases are expanded."));
+        }
+
+        return _converted[node] = result;
     }
 
     private ComposeNode Create(YamlNode node, ComposeKind kind) => new(source, (int)node.Start.Line, kind);
@@ -64,6 +123,7 @@ internal sealed class ComposeFile(ComposeSource source, ComposeProblems problems
     private List<(ComposeNode Key, ComposeNode Value)> ConvertEntries(YamlMappingNode mapping)
     {
         var entries = mapping.Children.Where(pair => !IsMergeKey(pair.Key)).Select(pair => (ConvertKey(pair.Key), Convert(pair.Value))).ToList();
+        var keys = entries.Select(entry => entry.Item1.Text).ToHashSet();
         foreach (var merged in mapping.Children.Where(pair => IsMergeKey(pair.Key)).SelectMany(pair => pair.Value is YamlSequenceNode mappings ? mappings.Children : [pair.Value]))
         {
             if (merged is not YamlMappingNode)
@@ -72,7 +132,7 @@ internal sealed class ComposeFile(ComposeSource source, ComposeProblems problems
                 continue;
             }
 
-            entries.AddRange(Convert(merged).Entries.Where(entry => !entries.Exists(known => known.Item1.Text == entry.Key.Text)).ToList());
+            entries.AddRange(Convert(merged).Entries.Where(entry => keys.Add(entry.Key.Text)));
         }
 
         return entries;

@@ -60,6 +60,28 @@ public sealed class ComposeSyntaxTests : IDisposable
     [InlineData("x-loop: &loop [*loop]\nservices: { web: { image: shop } }")]
     public void An_invalid_file_is_reported_with_file_and_line(string text) => AssertRejected(() => Read(text));
 
+    [Theory]
+    [InlineData("[{0}, {0}]", "x-last: *a60", "more than 1,000,000 values")]
+    [InlineData("{{ a: {{ <<: {0} }}, b: {{ <<: {0} }} }}", "x-last: *a60", "more than 1,000,000 values")]
+    [InlineData("[{0}, {0}]", "? *a60 : value", "the key is not a text")]
+    public void Aliases_that_double_on_each_line_are_refused(string level, string last, string expected)
+    {
+        var error = Assert.Throws<SpecException>(() => Read($"{ChainAliases(level)}\n{last}\nservices: {{ web: {{ image: shop }} }}"));
+
+        Assert.Contains(expected, Assert.Single(error.Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_mapping_that_is_merged_many_times_is_read_once()
+    {
+        var topology = Read($"{ChainAliases("{{ <<: [{0}, {0}] }}")}\nservices: {{ web: *a60 }}");
+
+        Assert.Equal("shop", Assert.Single(topology.Instances).Container!.Image);
+    }
+
+    private static string ChainAliases(string level) => "x-0: &a0 { image: shop }\n" + string.Join('\n', Enumerable.Range(1, 60)
+        .Select(number => $"x-{number}: &a{number} {string.Format(null, level, $"*a{number - 1}")}"));
+
     private static void AssertRejected(Func<object> read) =>
         Assert.All(Assert.Throws<SpecException>(read).Problems, problem => Assert.Matches(@"compose\.yaml:\d+: ", problem));
 

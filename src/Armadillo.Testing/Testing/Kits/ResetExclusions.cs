@@ -1,4 +1,4 @@
-using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.Kits;
 
@@ -15,20 +15,14 @@ namespace Armadillo.Testing.Kits;
 /// </remarks>
 public sealed class ResetExclusions
 {
-    private readonly List<(string Text, Regex Expression)> _patterns = [];
+    private readonly List<string> _patterns;
 
     /// <summary>Reads the patterns.</summary>
     /// <param name="patterns">For example <c>qrtz_*</c> and <c>hangfire.*</c>.</param>
     public ResetExclusions(IEnumerable<string> patterns)
     {
         ArgumentNullException.ThrowIfNull(patterns);
-        const RegexOptions Options =
-            RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.Singleline | RegexOptions.NonBacktracking;
-        foreach (var pattern in patterns)
-        {
-            var expression = string.Join(".*", pattern.Split('*').Select(Regex.Escape));
-            _patterns.Add((pattern, new Regex($@"\A{expression}\z", Options)));
-        }
+        _patterns = [.. patterns];
     }
 
     /// <summary>Whether there is no pattern.</summary>
@@ -40,7 +34,7 @@ public sealed class ResetExclusions
     {
         foreach (var name in names)
         {
-            if (_patterns.Exists(pattern => pattern.Expression.IsMatch(name)))
+            if (_patterns.Exists(pattern => Matches(name, pattern)))
             {
                 return true;
             }
@@ -54,7 +48,7 @@ public sealed class ResetExclusions
     /// <returns><see langword="null"/> when each pattern matches something.</returns>
     public string? DescribeUnmatched(IReadOnlyCollection<string> names)
     {
-        var unmatched = _patterns.Where(pattern => !names.Any(pattern.Expression.IsMatch)).Select(pattern => $"'{pattern.Text}'").ToList();
+        var unmatched = _patterns.Where(pattern => !names.Any(name => Matches(name, pattern))).Select(pattern => $"'{pattern}'").ToList();
         if (unmatched.Count == 0)
         {
             return null;
@@ -62,4 +56,6 @@ public sealed class ResetExclusions
 
         return $"ExcludeFromReset has {string.Join(", ", unmatched)}, which nothing in the baseline matches";
     }
+
+    private static bool Matches(string name, string pattern) => NamePattern.IsLike(name, pattern, ignoresCase: true);
 }

@@ -1,5 +1,3 @@
-using System.IO.Enumeration;
-
 namespace Armadillo.Testing.Protocols.Injection;
 
 /// <summary>The name of a table, a collection or a key in a selection.</summary>
@@ -19,11 +17,35 @@ internal sealed class NamePattern
     /// <summary>The name without its schema and quotes.</summary>
     public string PlainName { get; }
 
-    /// <summary>Only the star is a wildcard. Keys and addresses may have the other characters that the matcher knows.</summary>
+    /// <summary>Only the star is a wildcard. <c>FileSystemName</c> takes a question mark for one too, even when it is escaped.</summary>
     public static bool IsLike(string text, string pattern, bool ignoresCase)
     {
-        var escaped = pattern.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("?", @"\?", StringComparison.Ordinal);
-        return pattern == "*" || FileSystemName.MatchesSimpleExpression(escaped, text, ignoresCase);
+        var comparison = ignoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
+        var (firstStar, lastStar) = (pattern.IndexOf('*', StringComparison.Ordinal), pattern.LastIndexOf('*'));
+        if (firstStar < 0)
+        {
+            return text.Equals(pattern, comparison);
+        }
+
+        if (!text.AsSpan().StartsWith(pattern.AsSpan(..firstStar), comparison))
+        {
+            return false;
+        }
+
+        var rest = text.AsSpan(firstStar);
+        var middle = pattern.AsSpan(firstStar..lastStar);
+        foreach (var part in middle.Split('*'))
+        {
+            var index = rest.IndexOf(middle[part], comparison);
+            if (index < 0)
+            {
+                return false;
+            }
+
+            rest = rest[(index + middle[part].Length)..];
+        }
+
+        return rest.EndsWith(pattern.AsSpan(lastStar + 1), comparison);
     }
 
     public bool Matches(ProtocolRequest request, RequestStatement statement, TableAccess access)

@@ -176,6 +176,17 @@ public sealed class SecretMaskTests : IAsyncLifetime
         Assert.Equal(expected, mask.Apply(text));
     }
 
+    /// <summary>A search that begins again at each <c>eyJ</c> would take hours.</summary>
+    [Theory]
+    [InlineData("eyJaaaaaaa")]
+    [InlineData("eyJaaaaaaaa.b.")]
+    public void A_token_is_found_behind_many_beginnings_of_one(string beginning)
+    {
+        var text = string.Concat(Enumerable.Repeat(beginning, 2_000_000)) + " Bearer%20";
+
+        Assert.Equal(text + "***", SecretText.Redact(text + "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOjF9.c2lnbmF0dXJl"));
+    }
+
     [Theory]
     [InlineData("PGPASSWORD", "s3cret", "***")]
     [InlineData("Database__Pass", "s3cret", "***")]

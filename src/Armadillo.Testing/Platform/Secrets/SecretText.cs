@@ -9,7 +9,7 @@ internal static partial class SecretText
 
     public static string Redact(string text)
     {
-        text = Token().Replace(text, Mask);
+        text = Token().Replace(text, static match => match.Groups["rest"].Success ? Mask : match.Value);
         text = PasswordInAddress().Replace(text, $"$1{Mask}$2");
         text = SqlPassword().Replace(text, $"$1{Mask}$2");
         return AssignedPassword().Replace(text, $"$1{Mask}");
@@ -41,7 +41,10 @@ internal static partial class SecretText
         }
     }
 
-    [GeneratedRegex(@"eyJ[A-Za-z0-9_-]{8,}\.(?:[A-Za-z0-9_-]{8,}\.[A-Za-z0-9_-]{8,}|[A-Za-z0-9_.-]*(?=…))")]
+    /// <summary>
+    /// A word without the rest of a token matches too, so that the search goes on behind it, and not at each <c>eyJ</c> within it.
+    /// </summary>
+    [GeneratedRegex(@"eyJ[A-Za-z0-9_-]{8,}(?<rest>(?:\.[A-Za-z0-9_-]{8,}){2}|(?:\.[A-Za-z0-9_-]*){1,4}(?=…))?")]
     private static partial Regex Token();
 
     [GeneratedRegex(@"(://[^/\s:@""]{0,100}:)[^/\s@""]{1,200}(@)")]

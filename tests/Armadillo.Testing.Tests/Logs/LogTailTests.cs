@@ -151,6 +151,34 @@ public sealed class LogTailTests : IDisposable
         Assert.Equal(["new"], _log.ReadSinceLaunch().Select(l => l.Text));
     }
 
+    [Theory]
+    [InlineData("\n")]
+    [InlineData("\r")]
+    [InlineData("\r\n")]
+    public void A_slice_has_only_the_last_of_very_many_lines(string lineBreak)
+    {
+        Write(string.Concat(Enumerable.Repeat(lineBreak, 300_000)) + "last");
+
+        var slice = _log.ReadOriginalSince(default, maxBytes: 1 << 20);
+
+        Assert.Equal((100_000, "last", 200_001L * lineBreak.Length), (slice.Lines.Count, slice.Lines[^1].Text, slice.SkippedBytes));
+    }
+
+    [Fact]
+    public void A_read_of_the_file_ends_although_the_server_keeps_writing()
+    {
+        Write("one\ntwo\n");
+        var lines = new List<string>();
+
+        foreach (var line in _log.ReadSinceLaunch().Take(10))
+        {
+            lines.Add(line.Text);
+            Write("more\n");
+        }
+
+        Assert.Equal(["one", "two"], lines);
+    }
+
     [Fact]
     public void A_disposed_subscription_receives_no_more_lines()
     {

@@ -14,6 +14,9 @@ public sealed class InstanceLog
     /// <summary>Longer lines are shortened in memory; files and subscribers have all of them.</summary>
     private const int MaxLineLengthInMemory = 16 * 1024;
 
+    /// <summary>Each line of a slice is an object, so a limit in bytes does not limit the memory of many short ones.</summary>
+    private const int MaxLinesInSlice = 100_000;
+
     private readonly Lock _lock = new();
     private readonly Func<string>?[] _unfinishedLines = new Func<string>?[2];
     private readonly Queue<LogLine> _ring = new();
@@ -93,7 +96,14 @@ public sealed class InstanceLog
     }
 
     /// <summary>Every line since the last launch, read from the files: first standard output, then standard error.</summary>
-    internal IEnumerable<LogLine> ReadSinceLaunch() => ReadFrom(LaunchMark);
+    internal IEnumerable<LogLine> ReadSinceLaunch() => Read(LaunchMark, FindEnd());
+
+    /// <summary>The same from a mark on, but at most the last <paramref name="maxBytes"/> of each file.</summary>
+    internal IEnumerable<LogLine> EnumerateSince(LogMark mark, long maxBytes)
+    {
+        var end = Mark();
+        return Read(Limit(mark, end, maxBytes), end);
+    }
 
     /// <summary>Returns the current end of both files.</summary>
     internal LogMark Mark()
@@ -115,8 +125,10 @@ public sealed class InstanceLog
     internal LogSlice ReadOriginalSince(LogMark mark, long maxBytes)
     {
         var end = Mark();
-        var start = new LogMark(Math.Max(mark.Output, end.Output - maxBytes), Math.Max(mark.Error, end.Error - maxBytes));
-        return new LogSlice([.. ReadFrom(start)], start.Output - mark.Output + start.Error - mark.Error);
+        var start = Limit(mark, end, maxBytes);
+        start = new LogMark(
+            FindLastLines(StandardOutputPath, start.Output, end.Output), FindLastLines(StandardErrorPath, start.Error, end.Error));
+        return new LogSlice([.. Read(start, end)], start.Output - mark.Output + start.Error - mark.Error);
     }
 
     /// <summary>Finds lines in both files, from a mark on.</summary>
@@ -136,24 +148,49 @@ public sealed class InstanceLog
 
     private LogMark FindEnd() => new(GetFileLength(StandardOutputPath), GetFileLength(StandardErrorPath));
 
-    private IEnumerable<LogLine> ReadFrom(LogMark mark) =>
-        ReadFrom(StandardOutputPath, mark.Output, LogSource.Output).Concat(ReadFrom(StandardErrorPath, mark.Error, LogSource.Error));
+    private static LogMark Limit(LogMark start, LogMark end, long maxBytes) =>
+        new(Math.Max(start.Output, end.Output - maxBytes), Math.Max(start.Error, end.Error - maxBytes));
 
-    private static IEnumerable<LogLine> ReadFrom(string path, long offset, LogSource source)
+    /// <summary>Returns where the last <see cref="MaxLinesInSlice"/> lines of a part of a file begin.</summary>
+    private static long FindLastLines(string path, long start, long end)
     {
-        if (GetFileLength(path) <= offset)
+        if (end - start <= MaxLinesInSlice)
+        {
+            return start;
+        }
+
+        var bytes = new byte[end - start];
+        using var file = Open(path, start);
+        var rest = bytes.AsSpan(0, file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false));
+        for (var count = 0; count < MaxLinesInSlice && !rest.IsEmpty; count++)
+        {
+            var line = rest is [.., (byte)'\r', (byte)'\n'] ? rest[..^2] : rest[..^1];
+            rest = line[..(line.LastIndexOfAny((byte)'\r', (byte)'\n') + 1)];
+        }
+
+        return start + rest.Length;
+    }
+
+    private IEnumerable<LogLine> Read(LogMark start, LogMark end) => Read(StandardOutputPath, start.Output, end.Output, LogSource.Output)
+        .Concat(Read(StandardErrorPath, start.Error, end.Error, LogSource.Error));
+
+    private static IEnumerable<LogLine> Read(string path, long start, long end, LogSource source)
+    {
+        if (end <= start)
         {
             yield break;
         }
 
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        file.Position = offset;
-        using var reader = new StreamReader(file);
+        using var file = Open(path, start);
+        using var reader = new StreamReader(new FilePart(file, end - start));
         while (reader.ReadLine() is { } text)
         {
             yield return new LogLine(DateTimeOffset.MinValue, source, TerminalText.Clean(text));
         }
     }
+
+    private static FileStream Open(string path, long position) =>
+        new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete) { Position = position };
 
     private static long GetFileLength(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 

@@ -46,7 +46,7 @@ internal sealed class LogLineCondition(Regex pattern, LogMark? beginning = null)
 
             // First subscribe, then read what is there: a line between the two is seen twice rather than never.
             _subscription = context.Target.Log.Listen(OnLine);
-            foreach (var line in beginning is { } mark ? _log.ReadOriginalSince(mark, MaxBytes).Lines : _log.ReadSinceLaunch())
+            foreach (var line in beginning is { } mark ? _log.EnumerateSince(mark, MaxBytes) : _log.ReadSinceLaunch())
             {
                 OnLine(line);
             }

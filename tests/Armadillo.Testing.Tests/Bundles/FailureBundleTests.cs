@@ -62,6 +62,28 @@ public sealed class FailureBundleTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_bundle_has_the_start_the_failed_test_and_its_predecessor_but_no_earlier_test()
+    {
+        using var entered = _run.Enter();
+        var server = Shell("server", "echo up; exec sleep 1000") with { Readiness = Condition.LogLine("^up$") };
+        var fixture = new ShellFixture(_root, server) { Options = tests => tests.BundleDirectory = Bundles };
+        await fixture.StartAsync();
+        foreach (var name in new[] { "first", "second", "third", "fourth" })
+        {
+            var scope = await _run.BeginAsync(new FakeTest($"{name}-test"), typeof(object), [fixture], []);
+            await File.AppendAllTextAsync(fixture.Topology["server"].Log.StandardOutputPath, $"{name}\n");
+            await scope.EndAsync(TestOutcome.Failed, new InvalidOperationException("expected 3, seen 2"));
+        }
+
+        await fixture.StopAsync();
+
+        using var zip = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(Bundles, "fourth*")));
+        Assert.Equal("up\n[... 13 bytes before this are left out ...]\nthird\nfourth\n", Read(zip.GetEntry("logs/server/stdout.log")!));
+        Assert.All(zip.Entries, entry => Assert.DoesNotMatch("(first|second)-test", Read(entry)));
+        Assert.Matches("(?s)instance-launched.*test-began[^\n]*third-test.*fourth-test", Read(zip.GetEntry("events.jsonl")!));
+    }
+
+    [Fact]
     [Needs("gdb")]
     public async Task The_bundle_of_a_test_that_timed_out_contains_server_stacks()
     {

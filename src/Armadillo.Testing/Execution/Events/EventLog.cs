@@ -94,7 +94,12 @@ public sealed class EventLog
     public void WriteJsonLines(Stream stream)
     {
         ArgumentNullException.ThrowIfNull(stream);
-        foreach (var lifecycleEvent in _events)
+        WriteJsonLines(stream, _events);
+    }
+
+    internal static void WriteJsonLines(Stream stream, IEnumerable<LifecycleEvent> events)
+    {
+        foreach (var lifecycleEvent in events)
         {
             // The serializer of the base type would first initialize those of all event types, which slows down short runs.
             var type = lifecycleEvent.GetType();

@@ -25,6 +25,9 @@ internal static partial class BundlePaths
     /// <summary>The bundles of this process, which stay whatever time the file system gives them.</summary>
     private static readonly ConcurrentDictionary<string, bool> _ownPaths = [];
 
+    /// <summary>Their number in each directory.</summary>
+    private static readonly ConcurrentDictionary<string, int> _ownCounts = [];
+
     /// <param name="directory">The configured directory; null for the default.</param>
     public static DirectoryInfo CreateDirectory(string? directory) =>
         Directory.CreateDirectory(Path.GetFullPath(directory ?? DefaultDirectory, AppContext.BaseDirectory));
@@ -33,7 +36,12 @@ internal static partial class BundlePaths
     public static string Prepare(string? directory, string test, string topology)
     {
         var parent = CreateDirectory(directory);
-        DeleteSurplus(parent);
+
+        // Once this run has filled the directory, no bundle of an earlier one is left to look for.
+        if (_ownCounts.AddOrUpdate(parent.FullName, 1, static (_, count) => count + 1) <= MaxBundles)
+        {
+            DeleteSurplus(parent);
+        }
 
         // Frameworks shorten the names of tests with long parameters, and several topologies may have the same name.
         var name = GetName(test, topology);

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Secrets;
+using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.Bundles;
 
@@ -8,10 +9,18 @@ internal static class BundleSnapshot
 {
     private const int MaxEvents = 20_000;
 
-    public static BundleData Take(Topology topology, SecretMask mask, string? test, Exception? failure, IReadOnlyList<BundleSection> sections)
+    public static BundleData Take(
+        Topology topology,
+        SecretMask mask,
+        string? test,
+        Exception? failure,
+        IReadOnlyList<BundleSection> sections,
+        EarlierTests? omitted = null)
     {
-        var events = topology.Events.Events;
+        var events = ListEvents(topology, omitted);
         var startedAt = events.Count == 0 ? topology.Now : events[0].Time;
+        var requests = topology.Parts.Requests.Requests.Where(request => omitted?.Contains(request) != true);
+        var crashes = topology.CrashReports.All.Where(report => omitted?.Contains(report.CreatedAt) != true);
         return new BundleData
         {
             Topology = topology.Name,
@@ -24,17 +33,18 @@ internal static class BundleSnapshot
             Events = [.. events.Skip(Math.Max(0, events.Count - MaxEvents)).Select(e => new BundleEvent(ToOffset(e.Time), e.Instance, e.Test, GetKind(e), mask.Apply(e.Describe())))],
             Lines =
             [
-                .. topology.Instances.SelectMany(instance => instance.Log.Tail(int.MaxValue).Select(line => DescribeLine(instance, line)))
+                .. topology.Instances.SelectMany(instance => instance.Log.Tail(int.MaxValue)
+                        .Where(line => omitted?.Contains(line.Time) != true).Select(line => DescribeLine(instance, line)))
                     .OrderBy(line => line.At),
             ],
             Requests =
             [
-                .. topology.Parts.Requests.Requests.OrderBy(request => request.Time).Select(request => new BundleRequest(
+                .. requests.OrderBy(request => request.Time).Select(request => new BundleRequest(
                     ToOffset(request.Time), Math.Round(request.Duration.TotalMilliseconds, 3), request.Instance, mask.Apply(request.Text), request.Result, request.HasFailed)),
             ],
             Sections =
             [
-                .. topology.CrashReports.All.Select(report => new BundleSection($"Crash of {report.Instance}", mask.Apply(report.ToText(int.MaxValue)))),
+                .. crashes.Select(report => new BundleSection($"Crash of {report.Instance}", mask.Apply(report.ToText(int.MaxValue)))),
                 .. topology.SanitizerReports.Where(report => test is null || report.Test is null || report.Test == test)
                     .GroupBy(report => report.Instance, (instance, reports) => new BundleSection($"Sanitizers of {instance}", mask.Apply(string.Join("\n\n", reports.Select(report => report.Text))))),
                 .. sections.Select(section => section with { Text = mask.Apply(section.Text) }),
@@ -49,6 +59,9 @@ internal static class BundleSnapshot
             IsTimeUnknown = line.IsBacklog,
         };
     }
+
+    public static IReadOnlyList<LifecycleEvent> ListEvents(Topology topology, EarlierTests? omitted) =>
+        omitted is null ? topology.Events.Events : [.. omitted.RemoveFrom(topology.Events.Events)];
 
     /// <summary>The crash comes first, then what the test saw of it.</summary>
     private static string DescribeFailure(Exception failure) => failure is InstanceCrashedException { InnerException: { } consequence }

@@ -1,6 +1,8 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
+using Armadillo.Testing.Logs;
+using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.Bundles;
 
@@ -21,14 +23,22 @@ internal static class FailureBundle
     /// <param name="failure">Why it failed.</param>
     /// <param name="sections">Sections that only this bundle has.</param>
     /// <param name="isFull">Whether it contains core files and recorded traffic.</param>
+    /// <param name="omitted">The tests whose records it leaves out; null for none.</param>
     /// <returns>The data on its page.</returns>
-    public static BundleData Write(string path, Topology topology, string test, Exception? failure, IReadOnlyList<BundleSection> sections, bool isFull = false)
+    public static BundleData Write(
+        string path,
+        Topology topology,
+        string test,
+        Exception? failure,
+        IReadOnlyList<BundleSection> sections,
+        bool isFull = false,
+        EarlierTests? omitted = null)
     {
         var mask = topology.Parts.Secrets;
         mask.AddFiles();
         var files = topology.Parts.BundleFiles.Where(file => file.Value.Test == test && File.Exists(file.Value.Path))
             .OrderBy(file => file.Key, StringComparer.Ordinal).Select(file => (Name: file.Key, file.Value.Path)).ToList();
-        var data = BundleSnapshot.Take(topology, mask, test, failure, sections) with
+        var data = BundleSnapshot.Take(topology, mask, test, failure, sections, omitted) with
         {
             Frames =
             [
@@ -41,7 +51,7 @@ internal static class FailureBundle
         Add("events.jsonl", stream =>
         {
             using var events = new MemoryStream();
-            topology.Events.WriteJsonLines(events);
+            EventLog.WriteJsonLines(events, BundleSnapshot.ListEvents(topology, omitted));
             stream.Write(Encoding.UTF8.GetBytes(mask.Apply(Encoding.UTF8.GetString(events.GetBuffer(), 0, (int)events.Length))));
         });
         Add("perfetto.json", stream => TraceFiles.WritePerfetto(stream, data));
@@ -54,14 +64,13 @@ internal static class FailureBundle
         files.ForEach(file => zip.CreateEntryFromFile(file.Path, $"files/{file.Name}", CompressionLevel.Fastest));
 
         // Smallest first, so that the space they do not need goes to the larger ones.
-        var logs = topology.Instances.SelectMany(instance => new[] { instance.Log.StandardOutputPath, instance.Log.StandardErrorPath }.Where(File.Exists).Select(path => (instance.Name, File: new FileInfo(path))))
-            .OrderBy(log => log.File.Length).ToList();
+        var logs = topology.Instances.SelectMany(instance => ListLogs(instance, omitted)).OrderBy(log => log.Length).ToList();
         var remainingBytes = MaxTotalLogBytes;
-        foreach (var (index, (instance, file)) in logs.Index())
+        foreach (var (index, log) in logs.Index())
         {
-            var text = mask.Apply(ReadEnd(file.FullName, remainingBytes / (logs.Count - index)));
+            var text = mask.Apply(ReadEnd(log, remainingBytes / (logs.Count - index)));
             remainingBytes -= Math.Min(remainingBytes, text.Length);
-            Add($"logs/{instance}/{file.Name}", stream => stream.Write(Encoding.UTF8.GetBytes(text)));
+            Add($"logs/{log.Instance}/{log.File.Name}", stream => stream.Write(Encoding.UTF8.GetBytes(text)));
         }
 
         remainingBytes = MaxTrafficAndCoreBytes;
@@ -105,12 +114,41 @@ internal static class FailureBundle
         .Concat(topology.CrashReports.All.Select(report => report.CoreFile).OfType<string>().Where(File.Exists))
         .Select(path => new FileInfo(path));
 
-    private static string ReadEnd(string path, long maxBytes)
+    private static IEnumerable<LogFile> ListLogs(Instance instance, EarlierTests? omitted)
     {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        var skippedBytes = Math.Max(0, file.Length - maxBytes);
-        file.Seek(skippedBytes, SeekOrigin.Begin);
-        using var reader = new StreamReader(file);
-        return (skippedBytes > 0 ? $"[... {skippedBytes} bytes before this are left out ...]\n" : "") + reader.ReadToEnd();
+        var (start, end) = omitted?.FindLogs(instance) ?? default;
+        LogFile[] logs =
+        [
+            new(instance.Name, new FileInfo(instance.Log.StandardOutputPath), start.Output, end.Output),
+            new(instance.Name, new FileInfo(instance.Log.StandardErrorPath), start.Error, end.Error),
+        ];
+        return logs.Where(log => log.File.Exists);
+    }
+
+    private static string ReadEnd(LogFile log, long maxBytes)
+    {
+        using var file = log.File.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        var later = Math.Max(log.OmittedEnd, log.File.Length - maxBytes);
+        var startEnd = Math.Min(log.OmittedStart, later);
+        var start = Math.Clamp(startEnd - (maxBytes - (log.File.Length - later)), 0, startEnd);
+        var first = Read(start, startEnd);
+        return first.Length == 0
+            ? DescribeGap(later) + Read(later, log.File.Length)
+            : DescribeGap(start) + first + DescribeGap(later - startEnd) + Read(later, log.File.Length);
+
+        static string DescribeGap(long bytes) => bytes > 0 ? $"[... {bytes} bytes before this are left out ...]\n" : "";
+
+        string Read(long from, long to)
+        {
+            file.Position = from;
+            using var reader = new StreamReader(new FilePart(file, Math.Max(0, to - from)));
+            return reader.ReadToEnd();
+        }
+    }
+
+    /// <summary>A log file, and the part of it that earlier tests have caused.</summary>
+    private sealed record LogFile(string Instance, FileInfo File, long OmittedStart, long OmittedEnd)
+    {
+        public long Length => File.Length - (OmittedEnd - OmittedStart);
     }
 }

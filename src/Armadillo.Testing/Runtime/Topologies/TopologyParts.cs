@@ -120,6 +120,8 @@ internal sealed class TopologyParts : IDisposable
 
     public RequestLog Requests { get; }
 
+    public TestBeginnings TestBeginnings { get; } = new();
+
     public TopologyState State { get; private set; } = TopologyState.Created;
 
     /// <summary>The largest multiplier of any instance: one server under valgrind or rr holds up the whole topology.</summary>

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
@@ -10,6 +11,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
     private const int MaxBriefLogCharacters = 1000;
 
     private LogSlices? _logs;
+    private EarlierTests? _earlierTests;
     private ServerUsageReport? _usage;
     private IReadOnlyList<Instance> _runningInstances = [];
     private DateTimeOffset _startTime;
@@ -25,6 +27,10 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         _startTime = Topology.Now;
         _runningInstances = [.. Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
         _logs = new LogSlices(Topology);
+
+        // The last event is the mark of this test.
+        var beginning = new TestBeginning(_startTime, Topology.Events.Events.Count - 1, Topology.Parts.Requests.Count, _logs.Marks);
+        _earlierTests = Topology.Parts.TestBeginnings.Add(beginning);
         Topology.Parts.BundleFiles.Clear();
 
         // What parallel tests use would be counted, too.
@@ -144,7 +150,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
             // Behind a crash, the exception of the test says little.
             var failure = end.Problems.All.OfType<InstanceCrashedException>().FirstOrDefault() ?? end.Failure ?? (end.Problems.All is [var first, ..] ? first : null);
             var path = BundlePaths.Prepare(Options.BundleDirectory, lease.Run.Test.DisplayName, Topology.Name);
-            FailureBundle.Write(path, Topology, lease.Run.Test.DisplayName, failure, sections, Options.FullBundles);
+            FailureBundle.Write(path, Topology, lease.Run.Test.DisplayName, failure, sections, Options.FullBundles, _earlierTests);
             lease.Run.Attach("failure-bundle", path);
         }
         catch (Exception e)

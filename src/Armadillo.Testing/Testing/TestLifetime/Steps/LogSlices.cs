@@ -20,6 +20,9 @@ internal sealed class LogSlices(Topology topology)
     private List<(Instance Instance, LogSlice Slice)>? _slices;
     private bool _wasUndisturbed;
 
+    /// <summary>Where the slices begin.</summary>
+    public Dictionary<Instance, LogMark> Marks => _marks.ToDictionary();
+
     /// <summary>Ends the slices at the current end of the logs. Otherwise they end when they are first formatted.</summary>
     public void End() => _slices ??= Read();
 

@@ -45,8 +45,10 @@ internal sealed class RequestFilter(WrappedFixture servers, ApplicationWatch wat
     {
         if (exception is not null && !log.HasLogged(exception))
         {
-            HookBoundary.Run("show the exception of a request", () =>
-                watch.WriteOutput($"{context.Request.Method} {context.Request.Path} {outcome}: {exception}"));
+            // The message may quote a value, and CI runners take some lines for commands.
+            HookBoundary.Run("show the exception of a request", () => watch.WriteOutput(
+                watch.HideSecrets($"{context.Request.Method} {context.Request.Path} {outcome}: {exception}")
+                    .ReplaceLineEndings($"{Environment.NewLine} | ")));
         }
     }
 }

@@ -165,7 +165,8 @@ internal static class TemplateDatabase
                 + $"WHERE datname = '{access.Names.Template}' AND backend_type = 'client backend' AND state <> 'idle'");
             if (await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is string sessions)
             {
-                throw new MigrationException($"A migration has returned before its work was done or committed ({sessions}). Await everything, and commit transactions.");
+                throw new MigrationException("A migration has returned before its work was done or committed "
+                    + $"({sessions.ReplaceLineEndings(" ")}). Await everything, and commit transactions.");
             }
         }
     }

@@ -1,8 +1,11 @@
+using System.Diagnostics;
 using System.IO.Compression;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Bundles;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Armadillo.Testing.Tests.Isolation;
 
@@ -40,6 +43,42 @@ public sealed class FailureReportTests() : TestsInDirectory("armadillo-tests-")
         using var section = new StreamReader(await bundle.GetEntry("files.txt")!.OpenAsync());
         Assert.Equal("row-of-the-test", await section.ReadToEndAsync());
         Assert.Empty(system.GetServer<FileServer>().Names);
+    }
+
+    [Fact]
+    public async Task A_line_break_in_a_statement_does_not_begin_a_line_of_the_output()
+    {
+        const string Statement = "SELECT 'one\n::error::two\r  ::error::three'";
+        await using var run = new AssemblyRun(static _ => { });
+        using var entered = run.Enter();
+        await using var fixture = new ShellFixture(Root, Shells.Shell("db", "exec sleep 1000") with { Ports = [PortSpec.Main] })
+        {
+            Options = tests => tests.FailureBundles = false,
+        };
+        await fixture.StartAsync();
+        using var logging = LoggerFactory.Create(builder => builder.AddTestOutput(fixture));
+        using var driver = new ActivitySource("Npgsql");
+        var test = new FakeTest("failing");
+        var scope = await run.BeginAsync(test, typeof(object), [fixture], []);
+
+        driver.StartActivity()!.SetTag("server.address", "127.0.0.1").SetTag("server.port", fixture.Topology["db"].Endpoint!.Port)
+            .SetTag("db.query.text", Statement).SetTag("error.type", "42601").Dispose();
+        logging.CreateLogger("app").Log(LogLevel.Error, default, Statement, null, static (text, _) => text);
+        await scope.EndAsync(TestOutcome.Failed, new InvalidOperationException("on purpose"));
+
+        Assert.Contains("the last request that failed: SELECT 'one ::error::two", test.Output, StringComparison.Ordinal);
+        Assert.Contains(" | ::error::two", test.Output, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"[\r\n]\s*::error", test.Output);
+    }
+
+    [Fact]
+    public void The_texts_of_a_kit_for_a_request_and_its_response_are_one_line()
+    {
+        var request = new ProtocolRequest(RequestKind.Write, "publish a\nb") { Text = "publish a\r\nb {}" };
+
+        Assert.Equal(
+            ["publish a b", "publish a b", "publish a b {}", "a b"],
+            [request.Name, request.ShortText, request.Text, new ProtocolResponse("a\nb").Text]);
     }
 
     [Fact]

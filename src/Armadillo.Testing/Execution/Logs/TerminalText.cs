@@ -19,6 +19,9 @@ internal static class TerminalText
         return new string(characters, 0, Clean(characters.AsSpan()));
     }
 
+    /// <summary>Puts a bar before each line but the first. CI runners take some lines for commands, even indented ones.</summary>
+    public static string MarkLaterLines(string text) => text.ReplaceLineEndings($"{Environment.NewLine} | ");
+
     /// <summary>Removes the sequences in place, from characters or bytes.</summary>
     /// <returns>The length of what is left.</returns>
     public static int Clean<T>(Span<T> text)

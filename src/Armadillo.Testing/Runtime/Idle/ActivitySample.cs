@@ -33,7 +33,7 @@ public sealed class ActivitySample
     public void AddPending(string description)
     {
         ArgumentException.ThrowIfNullOrEmpty(description);
-        _pending.Add(description);
+        _pending.Add(description.ReplaceLineEndings(" "));
     }
 
     /// <summary>

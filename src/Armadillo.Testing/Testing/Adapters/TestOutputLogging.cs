@@ -1,5 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Logs;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +19,7 @@ public static class TestOutputLogging
     {
         ArgumentNullException.ThrowIfNull(logging);
         ArgumentNullException.ThrowIfNull(test);
-        logging.Services.AddSingleton<ILoggerProvider>(_ => new Provider(test.WriteOutput));
+        logging.Services.AddSingleton<ILoggerProvider>(_ => new Provider(text => test.WriteOutput(TerminalText.MarkLaterLines(text))));
         return logging;
     }
 

@@ -16,16 +16,16 @@ public class ProtocolRequest(RequestKind kind, string name)
     public RequestKind Kind => kind;
 
     /// <summary>A short name without values that change from run to run. The points of a crash sweep are named after it.</summary>
-    public string Name => name;
+    public string Name { get; } = name.ReplaceLineEndings(" ");
 
-    /// <summary>What reports show, for example the SQL text. It may be cut. Default: <see cref="Name"/>.</summary>
-    public string Text { get => field ?? name; init; }
+    /// <summary>What reports show, for example the SQL text, on one line. It may be cut. Default: <see cref="Name"/>.</summary>
+    public string Text { get => field ?? Name; init => field = value?.ReplaceLineEndings(" "); }
 
     /// <summary>What a report shows where it has little room. Default: <see cref="Name"/>.</summary>
-    public string ShortText { get => field ?? name; init; }
+    public string ShortText { get => field ?? Name; init => field = value?.ReplaceLineEndings(" "); }
 
     /// <summary>What all requests from the same place in an application have in common. Default: <see cref="Name"/>.</summary>
-    public string Pattern { get => field ?? name; init; }
+    public string Pattern { get => field ?? Name; init => field = value?.ReplaceLineEndings(" "); }
 
     /// <summary>
     /// Returns the <see cref="Statements"/>. It is called only when they are needed, perhaps much later and on any thread, so it must use

@@ -39,12 +39,12 @@ internal sealed class ArrivedRequests
         var accesses = statement.Keys.Count > 0 ? statement.Keys : statement.Tables;
         if (accesses.Count == 0)
         {
-            return name;
+            return name.ReplaceLineEndings(" ");
         }
 
         var parts = accesses.GroupBy(access => access.Kind == TableAccessKind.Read ? "reads" : "writes", GetName)
             .Select(group => $"{group.Key} {string.Join(", ", group.Distinct().Take(MaxNames))}");
-        return $"{name} ({string.Join("; ", parts)})";
+        return $"{name} ({string.Join("; ", parts)})".ReplaceLineEndings(" ");
 
         string GetName(TableAccess access) => statement.Keys.Count > 0 ? RequestNames.Generalize(access.Table) : access.Table;
     }

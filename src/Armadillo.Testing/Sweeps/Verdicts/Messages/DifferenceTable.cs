@@ -148,7 +148,7 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
             shown.Add(new DifferenceCell("…", Differs: false));
         }
 
-        return new DifferenceLine("", Describe(row.Row), shown);
+        return new DifferenceLine("", Describe(row.Row).ReplaceLineEndings(" "), shown);
 
         bool Differs(MaskedCell cell)
         {

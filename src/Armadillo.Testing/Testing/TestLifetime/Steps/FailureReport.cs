@@ -122,7 +122,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         if (!lease.IsShared && failed.LastOrDefault(request => request.Time >= _startTime) is { } request)
         {
             var description = Topology.Parts.Secrets.ApplyWithNewFiles($"{request.Text} at {request.Instance}: {request.Result}");
-            lease.Run.WriteOutput($"[{Topology.Name}] the last request that failed: {description}");
+            lease.Run.WriteOutput($"[{Topology.Name}] the last request that failed: {description.ReplaceLineEndings(" ")}");
         }
     }
 

@@ -22,7 +22,7 @@ public sealed class ChangedRowsTests
         var exclusive = await FailAsync(series, () => ChangeAsync(series.Fixture.ConnectionString));
         var isolated = await series.RunFailingAsync<TestMariaDb>(database => ChangeAsync(database.ConnectionString));
 
-        string[] rows = ["changed items  id=1, name: tea -> rum", "added   items  id=2, name=gin"];
+        string[] rows = ["changed items  id=1, name: … -> rum", "added   items  id=2, name=gin"];
         AssertShows(exclusive, "2 rows of mariadb: items (1 changed, 1 added)", rows);
         AssertShows(isolated, "2 rows of its TestMariaDb: items (1 changed, 1 added)", rows);
 
@@ -82,8 +82,8 @@ public sealed class ChangedRowsTests
         var exclusive = await FailAsync(series, () => series.Fixture.Server.QueryAsync(Change));
         var isolated = await series.RunFailingAsync<TestDatabase>(database => database.QueryAsync(Change));
 
-        AssertShows(exclusive, "1 row of single-1: books (1 changed)", "changed books  _id=books/Emma-", "stock: 1 -> 0, title=Emma");
-        AssertShows(isolated, "1 row of its TestDatabase", "stock: 1 -> 0, title=Emma", "not compared: books._id (the migrations generate");
+        AssertShows(exclusive, "1 row of single-1: books (1 changed)", "changed books  _id=books/Emma-", "stock: 1 -> 0");
+        AssertShows(isolated, "1 row of its TestDatabase", "stock: 1 -> 0", "not compared: books._id (the migrations generate");
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class FailedTestCostTests : IClassFixture<SharedSeries<FailedTestC
         ("UPDATE towns SET size = size + 1", "2 rows of .*id=1, size: 10 -> 11"),
         ("INSERT INTO cache VALUES (1)", "1 row of .*added   cache"),
         ("TRUNCATE products", @"products \(3,000 removed\)"),
-        ("ALTER TYPE size RENAME VALUE 'small' TO 'tiny'", "3,000 rows of .*size: small -> tiny"),
+        ("ALTER TYPE size RENAME VALUE 'small' TO 'tiny'", "3,000 rows of .*size: … -> tiny"),
         ("UPDATE products SET stock = 6 WHERE id = 7", "1 row of .*id=7, stock: 10 -> 6"),
         ("ALTER TABLE products ADD price int DEFAULT 1", @"products \(3,000 changed\)"),
         ("DROP TABLE towns", @"2 rows of .*towns \(2 removed\)"),

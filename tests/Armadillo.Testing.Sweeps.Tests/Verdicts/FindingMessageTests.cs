@@ -40,6 +40,24 @@ public sealed class FindingMessageTests
     }
 
     [Fact]
+    public void A_finding_has_the_key_of_a_row_and_what_the_action_has_written()
+    {
+        ResultRow[] rows =
+        [
+            .. Changed("guests", "'id': 1, 'iban': 'seeded', 'nights': 5", "'id': 1, 'iban': 'seeded', 'nights': 4"),
+            Removed(Table("cards"), "'id': 2, 'owner': 'seeded'"),
+            Added("cards", "'id': 3, 'owner': 'seeded', 'kind': 'gold'"),
+        ];
+
+        var message = Specification.Of(_ => Run(_score)).Describe(Run([.. _score, .. rows]));
+
+        Assert.All(
+            ["written to guests (id=1, nights=4, …)", "deleted from cards (id=2, …)", "written to cards (id=3, kind=gold, …)"],
+            line => Assert.Contains(line, message, StringComparison.Ordinal));
+        Assert.DoesNotContain("seeded", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void What_the_action_exists_to_write_is_never_offered_for_Ignore()
     {
         var (credit, call) = (Added("credits", "'cents': 5"), Call("POST", "/charges"));

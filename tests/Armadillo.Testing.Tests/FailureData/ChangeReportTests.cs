@@ -10,7 +10,7 @@ public sealed class ChangeReportTests
     private readonly SecretMask _mask = new(directory: "\0");
 
     [Fact]
-    public async Task A_row_begins_with_its_key_and_its_changed_columns()
+    public async Task A_row_has_its_key_and_what_the_test_has_written()
     {
         var output = await DescribeAsync(
             [new { name = "tea", id = 1, stock = 10 }, new { name = "rum", id = 2, stock = 1 }],
@@ -19,11 +19,46 @@ public sealed class ChangeReportTests
         Assert.Equal(
             """
             the test has changed 3 rows of db: items (1 changed, 1 added, 1 removed)
-              changed items  id=1, stock: 10 -> 9, name=tea
+              changed items  id=1, stock: 10 -> 9
               added   items  id=3, name=gin, stock=NULL
-              removed items  id=2, name=rum, stock=1
+              removed items  id=2
             """.ReplaceLineEndings("\n"),
             output);
+    }
+
+    [Theory]
+    [InlineData("""[{ "id": 1, "iban": "seeded" }]""", """[{ "id": 1, "iban": null }]""", "id=1, iban: … -> NULL")]
+    [InlineData("""[{ "id": 1, "pay": 98765 }]""", """[{ "id": 1, "pay": 1 }]""", "id=1, pay: … -> 1")]
+    [InlineData("""[{ "id": 1, "iban": "seeded" }]""", """[{ "id": 2, "iban": "seeded" }]""", "added   items  id=2, iban=…")]
+    [InlineData("""[{ "a": "seeded", "n": 0 }, { "a": "seeded too" }]""", """[{ "a": "seeded", "n": 1 }]""", "added   items  n=1, a=…")]
+    [InlineData("""[{ "id": 1, "q": ["seeded", "seeded too"] }]""", """[{ "id": 1, "q": ["seeded too"] }]""", "q[1]: … -> (missing)")]
+    public async Task A_seeded_value_that_is_overwritten_or_moved_is_not_shown(string before, string after, string shown)
+    {
+        var report = await CreateReportAsync(Parse(before), Parse(after));
+
+        Assert.Contains(shown, report.ToOutput(hasBundle: true), StringComparison.Ordinal);
+        Assert.DoesNotMatch("seeded|98765", report.ToOutput(hasBundle: true) + JsonSerializer.Serialize(report.ToSection()));
+
+        static object[] Parse(string rows) => [.. JsonElement.Parse(rows).EnumerateArray().Cast<object>()];
+    }
+
+    [Fact]
+    public void The_copy_of_a_seed_in_a_new_database_is_not_shown()
+    {
+        var (before, after) = (new DataSnapshot(), new DataSnapshot());
+        before.Tables["shop.items"] = after.Tables["shop.items"] = Create("shop.items", """{ "name": "seeded" }""");
+        after.Tables["copy.items"] = Create("copy.items", """{ "name": "seeded" }""", """{ "name": "written" }""");
+
+        var output = new ChangeReport(DataChanges.Find("db", before, after), _mask).ToOutput(hasBundle: false);
+
+        Assert.EndsWith("copy.items  name=…\n  added   copy.items  name=written", output, StringComparison.Ordinal);
+
+        static RecordTable Create(string name, params string[] rows)
+        {
+            var table = new RecordTable("items", name);
+            Array.ForEach(rows, table.Add);
+            return table;
+        }
     }
 
     [Theory]
@@ -79,7 +114,7 @@ public sealed class ChangeReportTests
 
         var output = await DescribeAsync([new { id = 1, text = $"{common}old" }], [new { id = 1, text = $"{common}new" }]);
 
-        Assert.EndsWith($"text: …{common[..20]}old -> …{common[..20]}new", output, StringComparison.Ordinal);
+        Assert.EndsWith($"text: … -> …{common[..20]}new", output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -63,8 +63,8 @@ internal sealed class ChangeReport(DataChanges changes, SecretMask mask)
         {
             foreach (var row in rows)
             {
-                var cells = _cells.List(table.Table, row).Take(MaxColumns).Select(Describe);
-                yield return $"  {Name(row.Change),-7} {RowCells.Escape(table.Name)}  {string.Join(", ", cells)}";
+                var cells = _cells.List(table, row).Take(MaxColumns).Select(Describe);
+                yield return $"  {Name(row.Change),-7} {RowCells.Escape(table.Name)}  {string.Join(", ", cells)}".TrimEnd();
             }
         }
 
@@ -94,7 +94,7 @@ internal sealed class ChangeReport(DataChanges changes, SecretMask mask)
 
     private BundleTable ToTable(TableChanges table, IEnumerable<ChangedRow> selected)
     {
-        var rows = selected.Select(row => (row.Change, Cells: _cells.List(table.Table, row).Take(MaxColumns + 1).ToList())).ToList();
+        var rows = selected.Select(row => (row.Change, Cells: _cells.List(table, row).Take(MaxColumns + 1).ToList())).ToList();
         var all = rows.SelectMany(row => row.Cells).OrderBy(cell => !cell.IsKey).ThenBy(cell => cell.Content.Before is null)
             .Select(cell => cell.Column).Distinct().ToList();
         var columns = all.Take(MaxColumns).ToList();

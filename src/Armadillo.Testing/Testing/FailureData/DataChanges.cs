@@ -17,6 +17,8 @@ internal sealed record DataChanges(string Source, IReadOnlyList<TableChanges> Ta
         foreach (var namesakes in pairs.GroupBy(pair => (pair.After ?? pair.Before)!.Name))
         {
             var isAmbiguous = namesakes.Count() > 1;
+            var ofNamesakes = new SeededValues(namesakes.SelectMany(pair => pair.Before?.Records ?? [])
+                .Select(record => FieldParser.Parse("value", record, keepsNames: true)));
             foreach (var pair in namesakes)
             {
                 var table = (pair.After ?? pair.Before)!;
@@ -25,6 +27,9 @@ internal sealed record DataChanges(string Source, IReadOnlyList<TableChanges> Ta
                     tables.Add(new TableChanges(isAmbiguous ? table.QualifiedName : table.Name, table, rows)
                     {
                         IsInNewDatabase = isAmbiguous && pair.Before is null,
+                        Seeded = pair.Before is null
+                            ? ofNamesakes
+                            : new SeededValues(rows.Where(row => row.Change == RowChange.Removed).Select(row => row.Before!)),
                     });
                 }
             }
@@ -63,6 +68,9 @@ internal sealed record TableChanges(string Name, RecordTable Table, IReadOnlyLis
 {
     /// <summary>Whether the baseline has the table only in another database or schema, so that a seed looks like added rows.</summary>
     public bool IsInNewDatabase { get; init; }
+
+    /// <summary>What its added rows may have from the baseline.</summary>
+    public required SeededValues Seeded { get; init; }
 }
 
 /// <summary>What has happened to a row, in the order of the report.</summary>

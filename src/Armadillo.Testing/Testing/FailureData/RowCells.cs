@@ -6,7 +6,7 @@ using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.FailureData;
 
-/// <summary>Prepares the values of a changed row for display: without secrets, of limited length, and on one line.</summary>
+/// <summary>Prepares the values of a changed row for display: without secrets and seeded values, short, and on one line.</summary>
 internal sealed class RowCells(SecretMask mask)
 {
     private const int MaxValueLength = 200;
@@ -17,25 +17,31 @@ internal sealed class RowCells(SecretMask mask)
     /// <summary>What remains of the common beginning of two long values.</summary>
     private const int ContextLength = 20;
 
-    /// <summary>Returns the first cells of a row: those of its key, then the changed ones, then all others.</summary>
-    public IEnumerable<RowCell> List(RecordTable table, ChangedRow row)
+    /// <summary>An overwritten number of this length, such as a stock or a counter, is shown, because it explains the new one.</summary>
+    private const int MaxOldNumberLength = 4;
+
+    private static readonly Value _omitted = new(SecretMask.CutMark, IsData: false);
+
+    /// <summary>Returns the cells of a row's key, and then those that the test has written.</summary>
+    public IEnumerable<RowCell> List(TableChanges table, ChangedRow row)
     {
         var (before, after) = (ToValues(row.Before), ToValues(row.After));
-        var isChangedRow = row.Change == RowChange.Changed;
-        var secrets = new SecretFields(table, [.. row.Before ?? [], .. row.After ?? []]);
-        return after.Keys.Union(before.Keys)
-            .Select(name => (Name: name, IsKey: table.KeyFields.Contains(name), IsChanged: isChangedRow && Differs(name)))
-            .OrderBy(column => !column.IsKey).ThenBy(column => !column.IsChanged)
-            .Select(column => new RowCell(ShowName(column.Name), column.IsKey, Show(column.Name, column.IsChanged)));
+        var seeded = row.Before is null ? table.Seeded : new SeededValues([row.Before]);
+        var secrets = new SecretFields(table.Table, [.. row.Before ?? [], .. row.After ?? []]);
+        return after.Keys.Union(before.Keys).Where(name => IsKey(name) || (row.After is not null && Differs(name)))
+            .OrderBy(name => !IsKey(name)).ThenBy(IsSeeded)
+            .Select(name => new RowCell(Escape(mask.Shorten(name, MaxValueLength)), IsKey(name), Show(name)));
 
-        string ShowName(string name) => Escape(mask.Shorten(name, MaxValueLength));
+        bool IsKey(string name) => table.Table.KeyFields.Contains(name);
+
+        bool IsSeeded(string name) => !IsKey(name) && seeded.Contains(new Field(name, after.GetValueOrDefault(name)));
 
         bool Differs(string name) => before.TryGetValue(name, out var old) != after.TryGetValue(name, out var current) || old != current;
 
-        BundleCell Show(string name, bool isChanged)
+        BundleCell Show(string name)
         {
-            var value = Hide(row.After is null ? before : after, name, secrets);
-            if (!isChanged)
+            var value = OmitIf(IsSeeded(name), Hide(row.After is null ? before : after, name, secrets));
+            if (row.Change != RowChange.Changed || !Differs(name))
             {
                 return new BundleCell(Format(value, skippedLength: 0));
             }
@@ -43,7 +49,7 @@ internal sealed class RowCells(SecretMask mask)
             var old = Hide(before, name, secrets);
             var commonLength = old.Text.AsSpan().CommonPrefixLength(value.Text);
             var skippedLength = commonLength > MaxValueLength / 2 ? commonLength - ContextLength : 0;
-            return new BundleCell(Format(value, skippedLength)) { Before = Format(old, skippedLength) };
+            return new BundleCell(Format(value, skippedLength)) { Before = OmitIf(!IsFlagOrSmallNumber(old.Text), old).Text };
         }
     }
 
@@ -67,6 +73,11 @@ internal sealed class RowCells(SecretMask mask)
 
         return escaped.ToString();
     }
+
+    private static Value OmitIf(bool isOmitted, Value value) => isOmitted && value.IsData ? _omitted : value;
+
+    private static bool IsFlagOrSmallNumber(string text) => text is "true" or "false"
+        || (text.Length is > 0 and <= MaxOldNumberLength && text.All(c => char.IsAsciiDigit(c) || c is '-' or '.'));
 
     private static Dictionary<string, string?> ToValues(IReadOnlyList<Field>? fields) =>
         (fields ?? []).DistinctBy(field => field.Name).ToDictionary(field => field.Name, field => field.Value);

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
@@ -19,8 +20,10 @@ internal sealed record DifferenceLine(string Label, string Text, IReadOnlyList<D
 /// <summary>Writes the rows in which two results differ, one on each line.</summary>
 /// <param name="differences">The rows.</param>
 /// <param name="writeOrder">The tables in the order in which the run has written them, in lower case. Parents come before children.</param>
+/// <param name="allRows">All rows of both results.</param>
 /// <param name="mask">Hides secrets.</param>
-internal sealed partial class DifferenceTable(List<RowDifference> differences, List<string> writeOrder, SecretMask mask)
+internal sealed partial class DifferenceTable(
+    List<RowDifference> differences, List<string> writeOrder, IEnumerable<ResultRow> allRows, SecretMask mask)
 {
     private const int MaxRows = 8;
     private const int MinRowsPerSide = 1;
@@ -34,6 +37,11 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
     private const string Both = "in both";
 
     private readonly Dictionary<bool, Dictionary<string, int>> _numbers = new() { [true] = [], [false] = [] };
+
+    private readonly Dictionary<string, SeededValues> _deleted = allRows.Where(row => row is { Kind: RowKind.Removed, Counterpart: null })
+        .GroupBy(row => row.Source, row => row.Fields).ToDictionary(rows => rows.Key, rows => new SeededValues(rows));
+
+    private readonly Dictionary<IReadOnlyList<Field>, SeededValues> _oldStates = [];
 
     /// <summary>Returns the lines as text, with their labels in one column.</summary>
     public static IEnumerable<string> Align(IReadOnlyList<DifferenceLine> lines)
@@ -135,7 +143,7 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
         // Without a row on the other side, all columns differ. Of a changed record, those that were changed tell the most.
         var cells = row.Masked.Cells;
         HashSet<string> changed = row.Row.Counterpart is null ? [] : [.. row.Row.ListChangedFields()];
-        var important = cells.OrderBy(cell => !Differs(cell)).ThenBy(cell => !differing.Contains(cell.Name))
+        var important = cells.Where(MayBeShown).OrderBy(cell => !Differs(cell)).ThenBy(cell => !differing.Contains(cell.Name))
             .ThenBy(cell => !changed.Contains(cell.Field.Name)).Take(MaxFields).ToHashSet();
         var shown = cells.Where(important.Contains).Select(cell =>
         {
@@ -143,12 +151,17 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
                 .MaxBy(found => found.Text == cell.Text ? -1 : cell.Text.AsSpan().CommonPrefixLength(found.Text));
             return new DifferenceCell(Format(cell, other, row.IsExpected), Differs(cell));
         }).ToList();
-        if (cells.Count > MaxFields)
+        if (cells.Count > shown.Count)
         {
             shown.Add(new DifferenceCell("…", Differs: false));
         }
 
         return new DifferenceLine("", Describe(row.Row).ReplaceLineEndings(" "), shown);
+
+        bool MayBeShown(MaskedCell cell) => row.Row.Table.KeyFields.Contains(cell.Name) || IsWritten(row.Row, cell.Field)
+            || (row.Row.Kind == RowKind.Added && Differs(cell) && opposite.Exists(other => IsWrittenIn(other, cell.Name)));
+
+        bool IsWrittenIn(MaskedRow other, string name) => other.Find(name) is { } cell && IsWritten(other.Row, cell.Field);
 
         bool Differs(MaskedCell cell)
         {
@@ -160,6 +173,18 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
             return differing.Contains(cell.Name) && (opposite.Count > 0 || changed.Contains(cell.Field.Name));
         }
     }
+
+    /// <summary>Returns whether a value comes from the action, and not from the seed.</summary>
+    private bool IsWritten(ResultRow row, Field value) => row switch
+    {
+        { Kind: RowKind.Removed } => false,
+        { Kind: RowKind.Added, Counterpart: { } before } => !before.Contains(value) && !GetValues(before).Contains(value),
+        { Kind: RowKind.Added } => _deleted.GetValueOrDefault(row.Source)?.Contains(value) != true,
+        _ => true,
+    };
+
+    private SeededValues GetValues(IReadOnlyList<Field> row) =>
+        _oldStates.TryGetValue(row, out var values) ? values : _oldStates[row] = new SeededValues([row]);
 
     private string Format(MaskedCell cell, MaskedCell? other, bool isExpected)
     {

@@ -36,12 +36,13 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
         var exceptions = seen.Outcomes.Select((outcome, index) =>
             ServerException.Find(outcome, IsRace ? $"{SweepActions.GetLetter(index)}" : "the caller", mask));
         var writeOrder = seen.Requests.SelectMany(logged => logged.Request.Footprint?.Writes ?? []).Distinct().ToList();
+        var allRows = seen.Rows.Concat(judgement.Nearest.Masked.Result.Rows);
         return new FindingException(Summarize(allowed), judgement, seen, details)
         {
             Comparison = $"Compared with {DescribeNearest()}",
             Differences = judgement.Differences.Count == 0
                 ? []
-                : new DifferenceTable(judgement.Differences, writeOrder, mask).List("expected", "but found"),
+                : new DifferenceTable(judgement.Differences, writeOrder, allRows, mask).List("expected", "but found"),
             Exceptions = [.. exceptions.OfType<ServerException>()],
         };
     }

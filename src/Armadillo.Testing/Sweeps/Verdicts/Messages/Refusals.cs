@@ -60,7 +60,8 @@ internal static class Refusals
             .. runs[0].Where(row => texts.Contains(row.Text)).Select(row => new RowDifference(IsExpected: true, row)),
             .. other.Where(row => texts.Contains(row.Text)).Select(row => new RowDifference(IsExpected: false, row)),
         ];
-        var lines = differences.Count == 0 ? [] : new DifferenceTable(differences, [], mask).ListLines("one run", "another");
+        var allRows = runs.SelectMany(rows => rows).Select(row => row.Row);
+        var lines = differences.Count == 0 ? [] : new DifferenceTable(differences, [], allRows, mask).ListLines("one run", "another");
         var tables = allowed.OwnRows.Select(row => row.Row.Subject).Distinct().Order(StringComparer.Ordinal);
         return new Refusal(
             $"{Introduction}two undisturbed runs differ in more than generated values:{string.Concat(lines.Select(line => $"\n{line}"))}"

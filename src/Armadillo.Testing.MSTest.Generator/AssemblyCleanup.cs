@@ -32,7 +32,7 @@ internal static class AssemblyCleanup
         "The servers are not stopped after the last test",
         "Add 'await TestServers.StopAsync();' to {0}: MSTest has one [AssemblyCleanup] method for each assembly, so yours has to stop the servers",
         "Armadillo.Testing",
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true);
 
     public static void Register(
@@ -41,19 +41,21 @@ internal static class AssemblyCleanup
         var ownMethods = context.SyntaxProvider.ForAttributeWithMetadataName(
             "Microsoft.VisualStudio.TestTools.UnitTesting.AssemblyCleanupAttribute",
             static (node, _) => node is MethodDeclarationSyntax,
-            static (match, _) => (
-                match.TargetSymbol.Name,
-                StopsServers: match.TargetNode.ToString().Contains("TestServers"),
-                Location: match.TargetSymbol.Locations.FirstOrDefault()));
+            static (match, _) => (match.TargetSymbol.Name, Location: match.TargetSymbol.Locations.FirstOrDefault()));
+
+        // The call may be in a helper of the method.
+        var stopsServers = context.SyntaxProvider.CreateSyntaxProvider(
+                static (node, _) => node is IdentifierNameSyntax { Identifier.Text: "TestServers" }, static (_, _) => true)
+            .Collect().Select(static (uses, _) => uses.Length > 0);
         var hasTests = testClasses.Select(static (classes, _) => classes.Length > 0);
-        context.RegisterSourceOutput(ownMethods.Collect().Combine(hasTests), static (output, found) =>
+        context.RegisterSourceOutput(ownMethods.Collect().Combine(hasTests).Combine(stopsServers), static (output, found) =>
         {
-            var (methods, hasTestClasses) = found;
+            var ((methods, hasTestClasses), areServersStopped) = found;
             if (hasTestClasses && methods.Length == 0)
             {
                 output.AddSource("AssemblyEnd.g.cs", SourceText.From(Source, Encoding.UTF8));
             }
-            else if (hasTestClasses && methods.All(method => !method.StopsServers))
+            else if (hasTestClasses && !areServersStopped)
             {
                 output.ReportDiagnostic(Diagnostic.Create(_stopsNothing, methods[0].Location, methods[0].Name));
             }

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Armadillo.Testing.WebProgram;
 using Npgsql;
 
@@ -15,6 +16,17 @@ public sealed class SystemFixtureTests(SystemFixtureTests.Till till, TestDatabas
         await using var dataSource = NpgsqlDataSource.Create(till["db-pgbouncer"].Access["connectionString"]);
         await using var command = dataSource.CreateCommand("SELECT count(*) FROM sales");
         Assert.Equal(1L, await command.ExecuteScalarAsync());
+    }
+
+    /// <summary>Under root, PostgreSQL runs as another user, who must pass through the directory of the topology.</summary>
+    [Fact]
+    [SupportedOSPlatform("linux")]
+    public void Other_users_can_read_no_file_of_the_system()
+    {
+        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+        Assert.Equal(Private, File.GetUnixFileMode(till.Topology.Workspace.Directory) & ~UnixFileMode.GroupExecute);
+        Assert.All(till.Topology.Instances, instance => Assert.Equal(Private, File.GetUnixFileMode(instance.Directories.Root)));
     }
 
     [Theory]

@@ -33,6 +33,7 @@ internal sealed partial class ApplicationFiles(ApplicationSpec spec, string root
 
             // An earlier application with this name may have left its files.
             Delete(copy);
+            ServerDirectory.CreatePrivate(root);
             Directory.CreateDirectory(copy);
             await ServerDirectory.CopyAsync(Path.GetFullPath(source, AppContext.BaseDirectory), copy, cancellationToken).ConfigureAwait(false);
             CurrentCopy = copy;

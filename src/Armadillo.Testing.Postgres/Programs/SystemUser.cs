@@ -70,7 +70,7 @@ internal sealed record SystemUser(string Name, int Id, int GroupId)
     /// <summary>Returns the user as containers expect it.</summary>
     public string ToContainerUser() => string.Create(CultureInfo.InvariantCulture, $"{Id}:{GroupId}");
 
-    /// <summary>Gives the user access to the topology's directory, which is private to the user of the test host.</summary>
+    /// <summary>Gives the user the directory of an instance, and lets its group pass through that of the topology.</summary>
     public static async Task GrantAccessAsync(SystemUser? user, PlanContext context, CancellationToken cancellationToken)
     {
         if (user is null || OperatingSystem.IsWindows())
@@ -78,16 +78,24 @@ internal sealed record SystemUser(string Name, int Id, int GroupId)
             return;
         }
 
-        File.SetUnixFileMode(context.Directory, File.GetUnixFileMode(context.Directory) | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
+        if (File.GetUnixFileMode(context.Directory) is var mode && !mode.HasFlag(UnixFileMode.GroupExecute))
+        {
+            var group = string.Create(CultureInfo.InvariantCulture, $":{user.GroupId}");
+            await user.ChangeOwnerAsync([group], context.Directory, cancellationToken).ConfigureAwait(false);
+            File.SetUnixFileMode(context.Directory, mode | UnixFileMode.GroupExecute);
+        }
+
         await user.TakeOwnershipAsync(context.Self.Directories.Root, cancellationToken).ConfigureAwait(false);
         ThrowIfOutOfReach(user, context.Directory);
     }
 
     /// <summary>Makes the user the owner of a file, or of a directory with its contents.</summary>
-    public async Task TakeOwnershipAsync(string path, CancellationToken cancellationToken)
+    public Task TakeOwnershipAsync(string path, CancellationToken cancellationToken) =>
+        ChangeOwnerAsync(["-R", ToContainerUser()], path, cancellationToken);
+
+    private async Task ChangeOwnerAsync(string[] arguments, string path, CancellationToken cancellationToken)
     {
-        var (exitCode, output) = await CommandRunner.RunAsync(
-            "chown", ["-R", ToContainerUser(), path], cancellationToken).ConfigureAwait(false);
+        var (exitCode, output) = await CommandRunner.RunAsync("chown", [.. arguments, path], cancellationToken).ConfigureAwait(false);
         if (exitCode != 0)
         {
             throw new IOException($"'{path}' could not be given to user {Name}: {output}");

@@ -37,6 +37,12 @@ public sealed class Workspace
             WritableDirectory.Delete(old);
         }
 
+        if (HostPlatform.IsPosix)
+        {
+            // The topology's directory may let another user pass, as whom one of its servers runs.
+            PrivateFile.CreateDirectory(directories.Root);
+        }
+
         System.IO.Directory.CreateDirectory(directories.Data);
         System.IO.Directory.CreateDirectory(directories.Temporary);
         System.IO.Directory.CreateDirectory(directories.Log);

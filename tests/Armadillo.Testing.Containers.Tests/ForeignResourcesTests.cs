@@ -63,7 +63,9 @@ public sealed class ForeignResourcesTests : ContainerTest, IDisposable
               shop: { content: theirs }
             """);
 
-        var refusal = await Record.ExceptionAsync(() => Starter.StartAsync(new ComposeSpec(Path.Combine(Root, "compose.yaml"))));
+        var spec = new ComposeSpec(Path.Combine(Root, "compose.yaml")) { WritableHostPaths = ["./conf"] };
+
+        var refusal = await Record.ExceptionAsync(() => Starter.StartAsync(spec));
 
         Assert.Equal("mine", await File.ReadAllTextAsync(file));
         Assert.Contains($"would replace '{file}'", refusal?.Message, StringComparison.Ordinal);

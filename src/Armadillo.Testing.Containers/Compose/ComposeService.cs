@@ -102,12 +102,17 @@ internal sealed class ComposeService
             enabledServices.FirstOrDefault(other => other != this && other._networks.Aliases.Contains(container))?.Name;
     }
 
+    /// <summary>Returns the paths of this machine that it mounts without <c>ro</c>.</summary>
+    internal IEnumerable<string> ListWritablePaths() =>
+        _mounts.Where(mount => !mount.IsReadOnly).Select(GetSource).Where(Path.IsPathRooted);
+
     /// <summary>Returns the instances, one for each replica. The first has the name of the service.</summary>
     /// <param name="project">Name of the project, used in the name of a built image that has none.</param>
     /// <param name="addresses">The addresses of the topology's network; none for any.</param>
     /// <param name="conditions">What other services wait for.</param>
+    /// <param name="copiedPaths">The paths of this machine whose mounts get a copy.</param>
     internal IEnumerable<InstanceSpec> ToInstanceSpecs(
-        string project, IReadOnlyList<IPAMConfig> addresses, IReadOnlySet<DependencyCondition> conditions)
+        string project, IReadOnlyList<IPAMConfig> addresses, IReadOnlySet<DependencyCondition> conditions, IReadOnlySet<string> copiedPaths)
     {
         var runsToCompletion = conditions.Contains(DependencyCondition.Completed);
         var health = _health ?? (conditions.Contains(DependencyCondition.Healthy) ? ComposeHealth.OfImage : null);
@@ -130,7 +135,12 @@ internal sealed class ComposeService
                     Ports = _networks.IsHost ? new Dictionary<string, int>() : _ports.ContainerPorts,
                     Mounts = _mounts,
                     Aliases = [.. _networks.Aliases, .. number == 1 ? Array.Empty<string>() : [Name]],
-                    Settings = _networks.AddTo(_settings) with { Addresses = addresses, VolumeDrivers = _scope.VolumeDrivers },
+                    Settings = _networks.AddTo(_settings) with
+                    {
+                        Addresses = addresses,
+                        VolumeDrivers = _scope.VolumeDrivers,
+                        CopiedPaths = [.. _mounts.Select(GetSource).Where(copiedPaths.Contains)],
+                    },
                 },
                 Ports = _ports.GetPortSpecs(network),
                 DependsOn = [.. DependsOn],
@@ -148,6 +158,8 @@ internal sealed class ComposeService
             };
         }
     }
+
+    private static string GetSource(ContainerMount mount) => Path.TrimEndingDirectorySeparator(mount.Source);
 
     private void Read(string key, ComposeNode keyNode, ComposeNode value)
     {

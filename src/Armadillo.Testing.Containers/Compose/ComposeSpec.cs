@@ -63,6 +63,12 @@ public sealed record ComposeSpec : ITopologySpec
     public bool KeepPorts { get; init; }
 
     /// <summary>
+    /// The mounted directories and files of this machine that services really change, for example <c>./reports</c>. Relative to the
+    /// directory of <see cref="File"/>. Default: none; each writable mount gets a copy, which is deleted with the topology.
+    /// </summary>
+    public IReadOnlyList<string> WritableHostPaths { get; init; } = [];
+
+    /// <summary>
     /// Unsupported keys that the tests do not need, for example <c>privileged</c>, or the name of an override file that is not read. Default: none; others
     /// are an error.
     /// </summary>
@@ -83,7 +89,7 @@ public sealed record ComposeSpec : ITopologySpec
         var profiles = Profiles.Count > 0
             ? Profiles
             : (variables.Find("COMPOSE_PROFILES") ?? "").Split(',', StringSplitOptions.TrimEntries);
-        return Adjust(ComposeTopology.Read(GetFiles(file, variables), variables, problems, profiles, KeepPorts, IgnoredKeys)) with { Source = this };
+        return Adjust(ComposeTopology.Read(GetFiles(file, variables), variables, problems, profiles, this)) with { Source = this };
     }
 
     /// <inheritdoc/>

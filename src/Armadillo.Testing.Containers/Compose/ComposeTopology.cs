@@ -6,10 +6,11 @@ namespace Armadillo.Testing.Containers.Compose;
 internal static class ComposeTopology
 {
     /// <exception cref="SpecException">The files are invalid or use unsupported keys.</exception>
-    internal static TopologySpec Read(IReadOnlyList<string> files, ComposeVariables variables, ComposeProblems problems, IReadOnlyList<string> profiles, bool keepPorts, IReadOnlyCollection<string> ignoredKeys)
+    internal static TopologySpec Read(
+        IReadOnlyList<string> files, ComposeVariables variables, ComposeProblems problems, IReadOnlyList<string> profiles, ComposeSpec spec)
     {
         var project = ComposeProject.Load(files, variables, problems);
-        var reader = new ComposeReader(problems, ignoredKeys);
+        var reader = new ComposeReader(problems, spec.IgnoredKeys);
         var root = project.Root;
         foreach (var (key, keyNode, value) in reader.ReadEntries(root, "a compose file"))
         {
@@ -23,7 +24,7 @@ internal static class ComposeTopology
 
         var drivers = new Dictionary<string, Driver>(StringComparer.Ordinal);
         var volumes = ReadVolumes(reader, root, drivers);
-        var scope = new ComposeScope(reader, new ComposeFiles(reader, root), volumes, drivers, ReadNetworks(reader, root), keepPorts);
+        var scope = new ComposeScope(reader, new ComposeFiles(reader, root), volumes, drivers, ReadNetworks(reader, root), spec.KeepPorts);
         List<ComposeService> services = [.. (root.Find("services") is { } content ? reader.ReadNamedEntries(content, "services") : []).Select(service => new ComposeService(scope, service.Key, service.KeyNode, service.Value))];
         if (services.Count == 0)
         {
@@ -42,6 +43,17 @@ internal static class ComposeTopology
             reader.AddProblem(root.Find("networks") ?? root, "services have addresses of their own in more than one network; the topology has a single one.");
         }
 
+        var copiedPaths = enabledServices.SelectMany(service => service.ListWritablePaths()).ToHashSet();
+        foreach (var given in spec.WritableHostPaths)
+        {
+            var path = Path.TrimEndingDirectorySeparator(ComposeText.GetFullPath(given, Path.GetDirectoryName(files[0])!));
+            copiedPaths.Remove(path);
+            if (!services.Exists(service => service.ListWritablePaths().Contains(path)))
+            {
+                reader.AddProblem(root, $"{nameof(ComposeSpec.WritableHostPaths)} has '{path}', which no service mounts for writing.");
+            }
+        }
+
         problems.ThrowIfAny();
         var conditions = enabledServices.SelectMany(service => service.DependsOn).ToLookup(dependency => dependency.Name, dependency => dependency.Condition, StringComparer.Ordinal);
 
@@ -49,7 +61,8 @@ internal static class ComposeTopology
         var usesV6 = enabledServices.Exists(service => service.HasAddressV6);
         List<IPAMConfig> usedAddresses = [.. (addresses.FirstOrDefault() ?? []).Where(config => usesV6 || !IsV6(config.Subnet!))];
         var instances = enabledServices
-            .SelectMany(service => service.ToInstanceSpecs(project.Name, usedAddresses, conditions[service.Name].ToHashSet())).ToList();
+            .SelectMany(service => service.ToInstanceSpecs(project.Name, usedAddresses, conditions[service.Name].ToHashSet(), copiedPaths))
+            .ToList();
         return new TopologySpec
         {
             Name = project.Name,

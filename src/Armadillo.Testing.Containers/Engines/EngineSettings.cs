@@ -43,6 +43,9 @@ internal sealed record EngineSettings : ContainerSettings
     /// <summary>Whether a mounted path of this machine that does not exist is created as a directory.</summary>
     internal bool CreatesMountedDirectories { get; init; }
 
+    /// <summary>The paths of this machine that a service could change, and whose mounts therefore get a copy.</summary>
+    internal IReadOnlyList<string> CopiedPaths { get; init; } = [];
+
     /// <summary>Files that are written into the container, by their paths there.</summary>
     internal IReadOnlyDictionary<string, string> Files { get; init; } = new Dictionary<string, string>();
 

@@ -29,8 +29,12 @@ internal static class ContainerFileCopier
 
     /// <summary>Copies a directory of the topology into the container.</summary>
     internal static Task SendAsync(EngineConnection connection, string containerId, ContainerLaunch container, string directory) =>
-        SendAsync(
-            connection, containerId, writer => new CopiedFiles(writer, container).AddAsync(directory, container.Paths.Map(directory)));
+        SendAsync(connection, containerId, container, directory, container.Paths.Map(directory));
+
+    /// <summary>Copies a directory to a path in the container.</summary>
+    internal static Task SendAsync(
+        EngineConnection connection, string containerId, ContainerLaunch container, string directory, string target) =>
+        SendAsync(connection, containerId, writer => new CopiedFiles(writer, container).AddAsync(directory, target));
 
     /// <summary>Writes files into a container. Everybody in it can read them.</summary>
     internal static Task WriteAsync(EngineConnection connection, string containerId, IReadOnlyDictionary<string, string> files) => SendAsync(connection, containerId, async writer =>

@@ -23,6 +23,8 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
     /// <summary>What they share. It can be deleted after them.</summary>
     internal SharedResources Shared { get; } = new(connection, topology, running);
 
+    private HostCopies Copies => LazyInitializer.EnsureInitialized(ref field, () => new HostCopies(connection, Shared));
+
     /// <summary>
     /// Returns the instance's container. Creates it first, or a new one when the launch has changed. Not cancelled, so that no created
     /// container is lost.
@@ -44,10 +46,12 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
             }
         }
 
+        var planned = launch;
+        launch = await Copies.ApplyAsync(planned).ConfigureAwait(false);
         var id = await CreateAsync(launch, network, existing?.Id).ConfigureAwait(false);
         try
         {
-            if (launch.Container.Spec.Settings is EngineSettings { Files.Count: > 0 } settings)
+            if (launch.Container!.Spec.Settings is EngineSettings { Files.Count: > 0 } settings)
             {
                 ThrowIfMountedFileIsReplaced(launch, settings.Files);
                 await ContainerFileCopier.WriteAsync(connection, id, settings.Files).ConfigureAwait(false);
@@ -69,7 +73,7 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
             throw;
         }
 
-        _containers[key] = new CreatedContainer(id, launch);
+        _containers[key] = new CreatedContainer(id, planned);
         await (existing is null ? Task.CompletedTask : SharedResources.DeleteContainerAsync(connection, existing.Id)).ConfigureAwait(false);
         return id;
     }

@@ -68,7 +68,7 @@ public sealed class ComposeRunTests : ContainerTest
         Assert.Empty(topology.Parts.Crashes.Unexpected);
         var log = await File.ReadAllTextAsync(Path.Combine(topology["settings"].Directories.Log, "stdout.log"));
         Assert.Matches($"price=5\n{topology.Name}4321\n{topology.Name}-settings\n", log);
-        Assert.True(File.Exists(Path.Combine(Root, "new", "directory", "file")));
+        Assert.False(Directory.Exists(Path.Combine(Root, "new")));
     }
 
     [Fact]
@@ -150,12 +150,65 @@ public sealed class ComposeRunTests : ContainerTest
                     environment: [WORD=hello]
                 pre_stop:
                   - { command: "sh -c 'echo bye > /notes/stopped'", user: root }
-            """);
+            """, spec => spec with { WritableHostPaths = ["notes"] });
 
         Assert.Equal("0 hello /tmp\n", await File.ReadAllTextAsync(Path.Combine(Root, "notes", "started")));
         Assert.False(File.Exists(Path.Combine(Root, "notes", "stopped")));
         Assert.True((await topology["web"].StopAsync()).IsClean);
         Assert.Equal("bye\n", await File.ReadAllTextAsync(Path.Combine(Root, "notes", "stopped")));
+    }
+
+    [Fact]
+    [Needs("container-engine")]
+    public async Task Services_share_a_copy_of_what_they_could_change_on_the_host()
+    {
+        var (dump, settings) = (Path.Combine(Root, "data", "dump"), Path.Combine(Root, "settings"));
+        Directory.CreateDirectory(Path.Combine(Root, "data"));
+        await File.WriteAllTextAsync(dump, "dump\n");
+        await File.WriteAllTextAsync(settings, "settings\n");
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        socket.Bind(new UnixDomainSocketEndPoint(Path.Combine(Root, "socket")));
+
+        await using var topology = await StartAsync("""
+            services:
+              writer:
+                image: armadillo-tests/redis:7
+                read_only: true
+                volumes: ["./data/:/data", "./settings:/etc/settings", "./socket:/socket"]
+                entrypoint: [sh, -c, 'test -S /socket && echo changed >> /data/dump && echo changed >> /etc/settings']
+              reader:
+                image: armadillo-tests/redis:7
+                volumes: ["./data:/data:ro", "./settings:/etc/settings:ro"]
+                entrypoint: [sh, -c, 'echo $$(cat /data/dump /etc/settings); exec sleep 1000']
+                depends_on: { writer: { condition: service_completed_successfully } }
+            """);
+
+        await topology.WaitAsync(Condition.LogLine("^dump changed settings changed$"), topology["reader"], TimeSpan.FromSeconds(20));
+        Assert.Equal(("dump\n", "settings\n"), (await File.ReadAllTextAsync(dump), await File.ReadAllTextAsync(settings)));
+    }
+
+    [Fact]
+    [Needs("container-engine")]
+    public async Task A_directory_that_is_too_large_for_a_copy_is_refused()
+    {
+        await using (var file = File.Create(Path.Combine(Directory.CreateDirectory(Path.Combine(Root, "data")).FullName, "dump")))
+        {
+            file.SetLength(257 << 20);
+        }
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => StartAsync(
+            "services: { web: { image: 'armadillo-tests/redis:7', volumes: ['./data:/data'] } }"));
+
+        Assert.Matches("data', but it has more than 256 MiB. Add :ro .*WritableHostPaths", failure.Message);
+    }
+
+    [Fact]
+    public async Task A_writable_host_path_that_no_service_mounts_is_an_error()
+    {
+        var failure = await Assert.ThrowsAsync<SpecException>(() => StartAsync(
+            "services: { web: { image: shop, volumes: ['./data:/data'] } }", spec => spec with { WritableHostPaths = ["./date"] }));
+
+        Assert.Contains("date', which no service mounts for writing", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

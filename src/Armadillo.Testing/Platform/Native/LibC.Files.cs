@@ -61,6 +61,7 @@ internal static unsafe partial class LibC
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     internal struct FileStatus
     {
+        internal const uint WantType = 0x1;
         internal const uint WantOwner = 0x18;
         internal const uint WantInode = 0x100;
         internal const uint WantBlocks = 0x400;
@@ -70,6 +71,9 @@ internal static unsafe partial class LibC
 
         [FieldOffset(24)]
         public uint Group;
+
+        [FieldOffset(28)]
+        public ushort Mode;
 
         /// <summary>Identifies the file on its disk, whatever it is called.</summary>
         [FieldOffset(32)]

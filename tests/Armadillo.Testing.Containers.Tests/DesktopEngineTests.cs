@@ -122,7 +122,7 @@ public sealed class DesktopEngineTests : ContainerTest
     [Needs("container-engine")]
     public async Task A_container_that_needs_a_process_fails_with_the_cause_and_one_that_does_not_starts()
     {
-        var store = new ServerSpec("redis-server", "--port", "{port}") { Name = "store" };
+        var store = new ServerSpec("redis-server", "--bind", "{listen}", "--port", "{port}") { Name = "store" };
         var client = new ServerSpec("redis-cli", "-h", "{store:host}", "-p", "{store:port}", "PING") { Container = _shared };
         var idle = new ServerSpec("sh", "-c", "echo {store:host}; exec sleep 600") { Name = "idle", Container = _shared };
         var needs = new SystemSpec(store, client with { Readiness = Condition.LogLine("PONG") });

@@ -138,7 +138,7 @@ public sealed class OrdinaryServerTests : ServerTest
     [Fact]
     [Needs("redis-server")]
     public Task A_server_that_moves_to_the_background_is_named() => AssertStartFailsAsync(
-        new ServerSpec("redis-server", "--port", "{port}", "--daemonize", "yes", "--dir", "{data}"),
+        new ServerSpec("redis-server", "--bind", "{listen}", "--port", "{port}", "--daemonize", "yes", "--dir", "{data}"),
         @"left redis-server \(pid \d+\) in the background; start it in the foreground");
 
     private async Task AssertStartFailsAsync(ServerSpec spec, string pattern)

@@ -21,7 +21,8 @@ public sealed class ServerFixtureTests : ServerTest
     [Needs("redis-server")]
     public async Task A_server_can_be_started_without_a_fixture()
     {
-        await using var redis = await Starter.StartAsync(new ServerSpec("redis-server", "--port", "{port}", "--save", "", "--dir", "{data}"));
+        await using var redis = await Starter.StartAsync(
+            new ServerSpec("redis-server", "--bind", "{listen}", "--port", "{port}", "--save", "", "--dir", "{data}"));
 
         Assert.Equal("+PONG", await AskRedisAsync(redis.Instances[0].Address));
     }

@@ -33,7 +33,7 @@ public sealed class ServerSpecTests
 
         Assert.Equal(
             "Server 'server': {dta} is not a placeholder. Use {port}, {port:NAME}, {data}, {temp}, {directory}, {name}, {index}, "
-            + "{self:VALUE}, {SERVER:VALUE} or {each ROLE:TEXT}, or write {{dta}} for the text itself.",
+            + "{listen}, {self:VALUE}, {SERVER:VALUE} or {each ROLE:TEXT}, or write {{dta}} for the text itself.",
             problem.Message);
     }
 

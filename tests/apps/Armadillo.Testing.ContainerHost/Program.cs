@@ -11,7 +11,12 @@ await using var services = new ServiceCollection().AddArmadillo(options => optio
 
 if (count == 0)
 {
-    await using var redis = await services.GetRequiredService<ITopologyStarter>().StartAsync(new ServerSpec("redis-server", "--port", "{port}", "--dir", "{data}", "--protected-mode", "no") { Name = name, Container = new(image) });
+    await using var redis = await services.GetRequiredService<ITopologyStarter>().StartAsync(
+        new ServerSpec("redis-server", "--bind", "{listen}", "--port", "{port}", "--dir", "{data}", "--protected-mode", "no")
+        {
+            Name = name,
+            Container = new(image),
+        });
     using var client = new TcpClient();
     await client.ConnectAsync(IPEndPoint.Parse(redis.Instances[0].Address));
     await client.GetStream().WriteAsync("PING\r\n"u8.ToArray());

@@ -17,7 +17,7 @@ namespace Armadillo.Testing;
 /// <item><description>Addresses: The <c>Urls</c> setting and the <c>Kestrel</c> endpoints are moved to free ports on 127.0.0.1.
 /// <c>HttpClient</c> uses the first endpoint that supports HTTP/1.1. The others become named ports, in lowercase, as in
 /// <c>{web:url.grpc}</c>. An HTTPS endpoint without its own certificate uses plain HTTP. An address that is set in code cannot be
-/// moved.</description></item>
+/// moved, and fails the start if it is beyond loopback.</description></item>
 /// <item><description>Dependencies: Each application runs from its own build output. If a code coverage tool has instrumented the copy next
 /// to the tests, that copy runs instead.</description></item>
 /// <item><description>An application that cannot start twice with the same result, for example because it recreates its database, gets a

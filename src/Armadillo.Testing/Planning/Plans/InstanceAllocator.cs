@@ -26,6 +26,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 IsInContainer = instance.Container is not null,
                 IsInSharedNetwork = SharedNetwork.Contains(instance.Container, hasHostNetwork),
                 HasDirectPeers = SharedNetwork.HasPeers(spec, instance, hasHostNetwork),
+                IsInOwnNetwork = IsInOwnNetwork(instance, hasHostNetwork),
                 ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
                 AdvertisedAddress = GetAdvertisedAddress(spec, instance, hasHostNetwork),
             }),
@@ -91,6 +92,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 IsInSharedNetwork = SharedNetwork.Contains(instance.Container, hasHostNetwork),
                 HasDirectPeers = SharedNetwork.HasPeers(spec, instance, hasHostNetwork),
                 FixedPorts = [.. instance.Ports.Select(port => port.Number).OfType<int>()],
+                IsInOwnNetwork = IsInOwnNetwork(instance, hasHostNetwork),
                 ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
                 AdvertisedAddress = GetAdvertisedAddress(spec, instance, hasHostNetwork),
             });
@@ -136,12 +138,13 @@ internal sealed class InstanceAllocator(PortLeases ports)
 
     /// <summary>The engine publishes the ports of a container with a network of its own at 127.0.0.1 only.</summary>
     private static string GetAdvertisedAddress(TopologySpec spec, InstanceSpec instance, bool hasHostNetwork) =>
-        instance.Container is null || ContainerPlanner.IsOnHostNetwork(instance.Container, hasHostNetwork)
-            ? MachineAddress.Find(spec.ListenAddress)
-            : "127.0.0.1";
+        IsInOwnNetwork(instance, hasHostNetwork) ? "127.0.0.1" : MachineAddress.Find(instance.ListenAddress ?? spec.ListenAddress);
 
     private static string GetListenAddress(TopologySpec spec, InstanceSpec instance, bool hasHostNetwork) =>
-        instance.Container is null || ContainerPlanner.IsOnHostNetwork(instance.Container, hasHostNetwork) ? spec.ListenAddress : "0.0.0.0";
+        IsInOwnNetwork(instance, hasHostNetwork) ? "0.0.0.0" : instance.ListenAddress ?? spec.ListenAddress;
+
+    private static bool IsInOwnNetwork(InstanceSpec instance, bool hasHostNetwork) =>
+        instance.Container is not null && !ContainerPlanner.IsOnHostNetwork(instance.Container, hasHostNetwork);
 
     private static Dictionary<(string Instance, string Port), PortLease> LeaseFixedPorts(IReadOnlyList<InstanceSpec> specs, List<PortLease> leases, List<string> problems)
     {

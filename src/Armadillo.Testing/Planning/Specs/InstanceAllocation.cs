@@ -65,6 +65,9 @@ public sealed record InstanceAllocation
     /// <summary>Whether the test process forwards its <see cref="PeerPorts"/>.</summary>
     internal bool HasPeerLinks => !ReferenceEquals(PeerPorts, Ports);
 
+    /// <summary>Whether it runs in a container that is not on the host's network.</summary>
+    internal bool IsInOwnNetwork { get; init; }
+
     /// <summary>Whether its container shares a network with others, from which the links cannot be reached.</summary>
     internal bool IsInSharedNetwork { get; init; }
 

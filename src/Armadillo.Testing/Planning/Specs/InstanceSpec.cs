@@ -91,6 +91,12 @@ public sealed record InstanceSpec
     public IReadOnlyList<PortSpec> Ports { get; init; } = [PortSpec.Main];
 
     /// <summary>
+    /// <c>0.0.0.0</c> lets this instance listen on all interfaces, while the others stay on loopback. No other address is possible here.
+    /// Default: <see langword="null"/>, for <see cref="TopologySpec.ListenAddress"/>.
+    /// </summary>
+    public string? ListenAddress { get; init; }
+
+    /// <summary>
     /// The scheme of <see cref="Instance.Endpoint"/>. Default: <c>http</c> when the readiness condition is an HTTP request, else
     /// <c>tcp</c>.
     /// </summary>

@@ -11,6 +11,7 @@ namespace Armadillo.Testing;
 /// Arguments, variables and files may contain these placeholders:
 /// <list type="table">
 /// <item><term><c>{port}</c></term><description>a free port to listen on; <c>{port:NAME}</c> is an additional one</description></item>
+/// <item><term><c>{listen}</c></term><description>the address to listen on; see <see cref="ListenAddress"/></description></item>
 /// <item><term><c>{data}</c></term><description>an empty directory for the server's data</description></item>
 /// <item><term><c>{temp}</c></term><description>a directory for temporary files</description></item>
 /// <item><term><c>{directory}</c></term><description>its own directory, in which <see cref="Files"/> are written</description></item>
@@ -35,6 +36,8 @@ namespace Armadillo.Testing;
 /// </remarks>
 public sealed record ServerSpec : ITopologySpec
 {
+    private const string AllInterfaces = "0.0.0.0";
+
     /// <summary>Creates an empty spec; set <see cref="Program"/> or <see cref="Container"/>.</summary>
     public ServerSpec()
     {
@@ -94,7 +97,10 @@ public sealed record ServerSpec : ITopologySpec
     /// </summary>
     public StopSpec Stop { get; init; } = new();
 
-    /// <summary>The local address on which the server listens, for example <c>::1</c>. Default: 127.0.0.1.</summary>
+    /// <summary>
+    /// The local address on which the server listens, for example <c>::1</c>. A server that listens beyond loopback fails its start unless
+    /// this asks for it, as <c>0.0.0.0</c> does. Default: 127.0.0.1.
+    /// </summary>
     public string ListenAddress { get; init; } = "127.0.0.1";
 
     /// <summary>Environment variables to add or replace. Default: none.</summary>
@@ -143,7 +149,9 @@ public sealed record ServerSpec : ITopologySpec
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
-        var topology = new TopologySpec { Name = Name, ListenAddress = ListenAddress, Instances = ToInstanceSpecs() };
+        // All interfaces include 127.0.0.1, so such a server can have links, and join a topology of others.
+        var address = ListenAddress == AllInterfaces ? "127.0.0.1" : ListenAddress;
+        var topology = new TopologySpec { Name = Name, ListenAddress = address, Instances = ToInstanceSpecs() };
         return Adjust(topology.WithStartTimeout(StartTimeout));
     }
 
@@ -190,6 +198,7 @@ public sealed record ServerSpec : ITopologySpec
             WorkingDirectory = directory,
             Container = Container,
             Ports = ports,
+            ListenAddress = ListenAddress == AllInterfaces ? AllInterfaces : null,
             Arguments = context => Arguments.Select(argument => Placeholders.Fill(argument, context)),
             Environment = context => Environment.Select(pair => KeyValuePair.Create(pair.Key, Placeholders.Fill(pair.Value, context))),
             References = Placeholders.FindReferences(texts),

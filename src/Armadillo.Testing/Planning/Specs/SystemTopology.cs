@@ -9,6 +9,11 @@ internal static class SystemTopology
     /// <exception cref="SpecException">They do not fit together; all problems are named.</exception>
     public static TopologySpec Combine(string name, IReadOnlyList<TopologySpec> parts)
     {
+        if (parts.Any(part => part.ListenAddress == "127.0.0.1"))
+        {
+            parts = [.. parts.Select(MoveAllInterfacesToInstances)];
+        }
+
         var problems = FindProblems(parts).ToList();
         return problems.Count > 0 ? throw new SpecException($"Topology '{name}'", problems) : new TopologySpec
         {
@@ -27,6 +32,13 @@ internal static class SystemTopology
             Parts = parts,
         };
     }
+
+    /// <summary>All interfaces include 127.0.0.1, so the other servers can stay there.</summary>
+    private static TopologySpec MoveAllInterfacesToInstances(TopologySpec part) => part.ListenAddress != "0.0.0.0" ? part : part with
+    {
+        ListenAddress = "127.0.0.1",
+        Instances = [.. part.Instances.Select(instance => instance with { ListenAddress = part.ListenAddress })],
+    };
 
     private static IEnumerable<string> FindProblems(IReadOnlyList<TopologySpec> parts)
     {

@@ -67,7 +67,10 @@ public sealed record TopologySpec
     internal bool CanLinkClients(InstanceSpec instance) =>
         instance is { AllowsClientLink: true, IsLaunched: true, Ports.Count: > 0 } && ListenAddress == "127.0.0.1";
 
-    /// <summary>The address of this machine on which all servers listen, for example <c>::1</c>. Default: <c>127.0.0.1</c>. Link faults need the default.</summary>
+    /// <summary>
+    /// The address of this machine on which all servers listen, for example <c>::1</c>. While it is a loopback address, a server that
+    /// listens beyond loopback fails its start. Default: <c>127.0.0.1</c>. Link faults need the default.
+    /// </summary>
     public string ListenAddress { get; init; } = "127.0.0.1";
 
     /// <summary>The topologies that it was combined from. Default: itself.</summary>

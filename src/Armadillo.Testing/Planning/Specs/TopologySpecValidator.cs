@@ -119,6 +119,11 @@ internal static class TopologySpecValidator
             yield return $"Instance '{instance.Name}': Health has Retries {health.Retries}, Interval {health.Interval} and Timeout {health.Timeout}; each must be more than zero.";
         }
 
+        if (instance.ListenAddress is not (null or "0.0.0.0"))
+        {
+            yield return $"Instance '{instance.Name}': ListenAddress can only be 0.0.0.0. Set {instance.ListenAddress} on the topology.";
+        }
+
         if (instance is { LeaderMayChange: true, Leader: null })
         {
             yield return $"Instance '{instance.Name}': LeaderMayChange has no effect without Leader. Set it to the condition of a leader.";

@@ -36,7 +36,7 @@ internal sealed class BypassSearch(IReadOnlyList<Instance> instances, TopologyLi
             .FirstOrDefault();
     }
 
-    private static bool IsInOwnNetwork(Instance instance) => instance.Plan.Allocation is { IsInContainer: true, ListenAddress: "0.0.0.0" };
+    private static bool IsInOwnNetwork(Instance instance) => instance.Plan.Allocation.IsInOwnNetwork;
 
     /// <summary>A number may be something else than a port, so it counts only while nobody has used the link.</summary>
     private string? FindInConfiguration(Instance caller, Instance server)

@@ -65,6 +65,7 @@ internal sealed class InstanceStart(InstanceParts parts)
 
         if (!parts.Plan.Spec.RunsToCompletion)
         {
+            ListenerCheck.ThrowIfExposed(parts.Plan, run?.Process.Identity.Pid ?? 0);
             if (run is not null && parts.Plan.Container is not null && !ReferenceEquals(parts.Plan.Spec.Readiness, Condition.Launched))
             {
                 run.Ready = (parts.Log.Mark(), parts.Host.Time.GetUtcNow());

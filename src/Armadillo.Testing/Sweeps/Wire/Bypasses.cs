@@ -16,7 +16,7 @@ internal static class Bypasses
             .Select(instance => $"the traffic to {servers.GetName(instance)}, because {instance.Plan.Upstream!.Obstacle}").ToList();
         foreach (var application in applications)
         {
-            if (application.Plan.Allocation is { IsInContainer: true, ListenAddress: "0.0.0.0" })
+            if (application.Plan.Allocation.IsInOwnNetwork)
             {
                 bypasses.Add($"the traffic of {application.Name} in the network of its container; put it on the host's network");
             }

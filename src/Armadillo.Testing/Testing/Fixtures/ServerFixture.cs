@@ -3,7 +3,7 @@ namespace Armadillo.Testing;
 /// <summary>A fixture that runs one server of any kind. A subclass names the executable and its arguments.</summary>
 /// <example>
 /// <code>
-/// public sealed class Redis() : ServerFixture("redis-server", "--port", "{port}", "--dir", "{data}");
+/// public sealed class Redis() : ServerFixture("redis-server", "--bind", "{listen}", "--port", "{port}", "--dir", "{data}");
 /// </code>
 /// </example>
 /// <param name="program">The path of the executable, or its name on PATH.</param>

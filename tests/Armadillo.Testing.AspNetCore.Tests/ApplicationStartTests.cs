@@ -2,6 +2,9 @@ using System.Net;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -87,6 +90,23 @@ public sealed class ApplicationStartTests
         await shop.StartAsync();
 
         Assert.NotEqual(5000, shop.CreateClient().BaseAddress!.Port);
+        Assert.Equal(HttpStatusCode.NotFound, (await shop.CreateClient().GetAsync("/")).StatusCode);
+    }
+
+    [Fact]
+    public async Task The_endpoints_of_the_application_move_to_loopback()
+    {
+        await using var shop = new Scripted().With(builder =>
+        {
+            builder.Configuration["Kestrel:Endpoints:Site:Url"] = "http://*:0";
+            builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Any, 0));
+            return builder.Build().RunAsync();
+        });
+        shop.UseKestrel();
+        await shop.StartAsync();
+
+        var addresses = shop.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses;
+        Assert.Equal(["127.0.0.1", "127.0.0.1"], addresses.Select(address => new Uri(address).Host));
         Assert.Equal(HttpStatusCode.NotFound, (await shop.CreateClient().GetAsync("/")).StatusCode);
     }
 

@@ -191,6 +191,7 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
                 _shellGuardian = ShellGuardian.TryStart(address, connection.ConnectionLabel);
             }
 
+            await connection.ResolveHostAsync().ConfigureAwait(false);
             connection.IsNearby |= _options.IsEngineNearby;
             _cleanupTask = new AbandonedResources(client, _time.GetUtcNow(), _logger).DeleteAsync();
             return connection;

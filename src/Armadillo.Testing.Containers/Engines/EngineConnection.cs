@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
 using Armadillo.Testing.Native;
 using Docker.DotNet;
 using Docker.DotNet.Models;
@@ -17,6 +19,7 @@ internal sealed class EngineConnection(
         IDictionary<string, string> labels)
 {
     private ImmutableList<string> _hiddenPaths = [];
+    private IPAddress? _address;
 
     internal DockerClient Client { get; } = client;
 
@@ -36,8 +39,8 @@ internal sealed class EngineConnection(
     /// <summary>The host name or address at which published ports can be reached from here.</summary>
     internal string PublishedHost { get; } = hostAccess?.Host ?? GetHost(address.Endpoint, IsDesktop(version, information));
 
-    /// <summary>The address on which the engine publishes ports, as few as possible. Empty for all addresses.</summary>
-    internal string PublishingAddress => hostAccess?.PublishingAddress ?? (PublishedHost == "127.0.0.1" ? PublishedHost : "");
+    /// <summary>The address of an engine on another machine, where others can reach its published ports too; otherwise null.</summary>
+    internal IPAddress? RemoteAddress => _address is null || IPAddress.IsLoopback(_address) ? null : _address;
 
     /// <summary>Whether SELinux separates containers from the files of this machine.</summary>
     internal bool UsesSelinux { get; } = HasSecurityOption(information, "selinux");
@@ -77,6 +80,24 @@ internal sealed class EngineConnection(
     /// </summary>
     internal bool SharesProcesses => IsOnThisMachine && (!IsRootless || IsPodman);
 
+    /// <summary>Looks up the address of the <see cref="PublishedHost"/>.</summary>
+    internal async Task ResolveHostAsync()
+    {
+        try
+        {
+            var addresses = hostAccess is null ? await Dns.GetHostAddressesAsync(PublishedHost.Trim('[', ']')).ConfigureAwait(false) : [];
+            _address = addresses.OrderBy(found => found.AddressFamily != AddressFamily.InterNetwork).FirstOrDefault();
+        }
+        catch (SocketException)
+        {
+            // Only ssh knows this name. No published port can be reached by it, but containers without ports work.
+        }
+    }
+
+    /// <summary>Returns the address on which the engine publishes the ports of a container. Empty for all addresses.</summary>
+    internal string GetPublishingAddress(ContainerLaunch container) => hostAccess?.PublishingAddress
+        ?? (container.MayBeExposed && PublishedHost != "127.0.0.1" ? "" : $"{_address ?? IPAddress.Loopback}");
+
     /// <summary>Returns the labels for a container, network or volume of this test host, so that it can be found again.</summary>
     internal IDictionary<string, string> GetLabels(string name) => HostLabels.AddName(labels, name);
 
@@ -114,10 +135,7 @@ internal sealed class EngineConnection(
         version.Platform?.Name?.Contains("Desktop", StringComparison.OrdinalIgnoreCase) is true
         || IsDesktopSystem(information.OperatingSystem);
 
-    /// <summary>
-    /// For any other host than 127.0.0.1, ports are published on all addresses, which opens the firewall's dialog. Another engine on
-    /// localhost may be forwarded from elsewhere, and then needs all addresses.
-    /// </summary>
+    /// <summary>A desktop product publishes on this machine, where more than 127.0.0.1 would open the firewall's dialog.</summary>
     private static string GetHost(Uri endpoint, bool isDesktop) => endpoint.Scheme switch
     {
         "tcp" or "http" or "https" when isDesktop && endpoint.Host == "localhost" => "127.0.0.1",

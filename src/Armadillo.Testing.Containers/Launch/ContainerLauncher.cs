@@ -76,6 +76,7 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
         ObjectDisposedException.ThrowIf(_disposed, this);
         cancellationToken.ThrowIfCancellationRequested();
         var network = ResolveNetwork(launch);
+        LaunchErrors.ThrowIfExposed(launch, connection);
         if (_created.TakeRunning(launch) is { } runningId)
         {
             return await TakeOverAsync(launch, network, runningId, cancellationToken).ConfigureAwait(false);

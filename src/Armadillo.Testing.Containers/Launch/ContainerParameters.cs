@@ -57,7 +57,9 @@ internal static partial class ContainerParameters
         NetworkMode = networkMode,
         PortBindings = !publishesPorts ? null! : container.Ports.GroupBy(ToEnginePort).ToDictionary(
             ports => ports.Key,
-            ports => (IList<PortBinding>)[.. ports.Select(port => connection.IsOnThisMachine ? new PortBinding { HostIP = "127.0.0.1", HostPort = FormatNumber(port.HostPort) } : CreateDynamicPortBinding(connection))]),
+            ports => (IList<PortBinding>)[.. ports.Select(port => connection.IsOnThisMachine
+                ? new PortBinding { HostIP = "127.0.0.1", HostPort = FormatNumber(port.HostPort) }
+                : CreateDynamicPortBinding(connection, container))]),
         Mounts =
         [
             .. GetMounts(container, connection)
@@ -134,7 +136,8 @@ internal static partial class ContainerParameters
     internal static string ToEnginePort(PublishedPort port) => FormatNumber(port.ContainerPort) + (port.IsUdp ? "/udp" : "/tcp");
 
     /// <summary>A port that the engine chooses, on an interface that can be reached from here.</summary>
-    internal static PortBinding CreateDynamicPortBinding(EngineConnection connection) => new() { HostIP = connection.PublishingAddress, HostPort = "" };
+    internal static PortBinding CreateDynamicPortBinding(EngineConnection connection, ContainerLaunch container) =>
+        new() { HostIP = connection.GetPublishingAddress(container), HostPort = "" };
 
     private static string FormatNumber(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -8,6 +8,8 @@ namespace Armadillo.Testing.Containers.Launch;
 /// <summary>Says why a container could not be started, and what to do.</summary>
 internal static partial class LaunchErrors
 {
+    private const string AskForAllAddresses = "set ListenAddress = \"0.0.0.0\" on its spec, or on its instance with Adjust";
+
     internal static ProcessLaunchException Create(ProcessLaunch launch, string reason, Exception? cause = null) =>
         new($"Cannot start '{launch.Name}': {reason}", cause!);
 
@@ -30,9 +32,27 @@ internal static partial class LaunchErrors
             _ when message.Contains("PID namespace", StringComparison.OrdinalIgnoreCase)
                 || message.Contains("namespaces [pid]", StringComparison.OrdinalIgnoreCase) =>
                 $" Set {nameof(ContainerSpec)}.{nameof(ContainerSpec.RunsAsInitProcess)}.",
-            _ => "",
+            _ => GetAddressHint(message),
         };
         return Create(launch, $"the engine says: {message}.{hint}", error);
+    }
+
+    /// <summary>An engine behind an address translation does not have the address at which it is reached.</summary>
+    internal static string GetAddressHint(string error) =>
+        error.Contains("cannot assign requested address", StringComparison.OrdinalIgnoreCase)
+            ? $" To publish on all addresses of the engine, {AskForAllAddresses}."
+            : "";
+
+    /// <summary>Throws if a remote engine would publish the ports of a server that lets everybody in.</summary>
+    internal static void ThrowIfExposed(ProcessLaunch launch, EngineConnection connection)
+    {
+        if (launch.Container is { Ports.Count: > 0, HasCredentials: false, MayBeExposed: false } && connection.RemoteAddress is { } address)
+        {
+            throw Create(
+                launch,
+                $"the engine would publish its ports on {address}, where other machines can reach them, and it has no password that the "
+                + $"library knows of. If that network is private or the server has a login, {AskForAllAddresses}.");
+        }
     }
 
     /// <summary>Throws if a container in a network of its own is configured to reach 127.0.0.1 of the host, because it cannot.</summary>

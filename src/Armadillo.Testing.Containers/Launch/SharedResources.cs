@@ -137,7 +137,8 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
             HostConfig = new HostConfig
             {
                 NetworkMode = network,
-                PortBindings = ports.ToDictionary(port => port, _ => (IList<PortBinding>)[ContainerParameters.CreateDynamicPortBinding(connection)]),
+                PortBindings = ports.ToDictionary(
+                    port => port, _ => (IList<PortBinding>)[ContainerParameters.CreateDynamicPortBinding(connection, launch.Container)]),
             },
         }).ConfigureAwait(false);
         try
@@ -151,7 +152,7 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
             var description = EngineError.Describe(e);
             var hint = description.Contains("sleep", StringComparison.Ordinal)
                 ? $" The image '{launch.Container.Spec.Image}' has no program sleep. Set {nameof(ContainerSpec)}.{nameof(ContainerSpec.Ports)}, and it is not needed."
-                : "";
+                : LaunchErrors.GetAddressHint(description);
             throw new ProcessLaunchException($"The container that holds the network of topology '{topology}' could not be started: {description}.{hint}", e);
         }
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Plans;
 
@@ -37,6 +38,9 @@ internal static class ContainerPlanner
                 Ports = [.. plan.Allocation.Ports.Select(port => new PublishedPort(port.Value, spec.Ports.TryGetValue(port.Key, out var containerPort) ? containerPort : port.Value, IsUdp(port.Key)))],
                 SharedDirectory = needsDirectory ? directory : null,
                 Paths = paths,
+                MayBeExposed = plan.Allocation.MayBeExposed,
+                HasCredentials = plan.Access.ContainsKey("tokenFile")
+                    || SecretSources.FindInNamedValues(plan.Access).Any(secret => secret.Length > 0),
 
                 // A link recognizes the instance that opens a connection only when it may read the file descriptors of its process.
                 RunsAsHostUser = needsDirectory

@@ -27,6 +27,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 IsInSharedNetwork = SharedNetwork.Contains(instance.Container, hasHostNetwork),
                 HasDirectPeers = SharedNetwork.HasPeers(spec, instance, hasHostNetwork),
                 IsInOwnNetwork = IsInOwnNetwork(instance, hasHostNetwork),
+                MayBeExposed = !Listeners.IsLoopback(instance.ListenAddress ?? spec.ListenAddress),
                 ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
                 AdvertisedAddress = GetAdvertisedAddress(spec, instance, hasHostNetwork),
             }),
@@ -93,6 +94,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 HasDirectPeers = SharedNetwork.HasPeers(spec, instance, hasHostNetwork),
                 FixedPorts = [.. instance.Ports.Select(port => port.Number).OfType<int>()],
                 IsInOwnNetwork = IsInOwnNetwork(instance, hasHostNetwork),
+                MayBeExposed = !Listeners.IsLoopback(instance.ListenAddress ?? spec.ListenAddress),
                 ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
                 AdvertisedAddress = GetAdvertisedAddress(spec, instance, hasHostNetwork),
             });

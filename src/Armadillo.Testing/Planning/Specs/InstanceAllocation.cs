@@ -68,6 +68,9 @@ public sealed record InstanceAllocation
     /// <summary>Whether it runs in a container that is not on the host's network.</summary>
     internal bool IsInOwnNetwork { get; init; }
 
+    /// <summary>Whether its spec has asked that other machines can reach it.</summary>
+    internal bool MayBeExposed { get; init; }
+
     /// <summary>Whether its container shares a network with others, from which the links cannot be reached.</summary>
     internal bool IsInSharedNetwork { get; init; }
 

@@ -257,6 +257,12 @@ internal sealed record ContainerLaunch
     /// <summary>Whether it runs as the user of the test host when the spec names none.</summary>
     public bool RunsAsHostUser { get; init; }
 
+    /// <summary>Whether its spec has asked that other machines can reach it.</summary>
+    public bool MayBeExposed { get; init; }
+
+    /// <summary>Whether its clients need a password or a token.</summary>
+    public bool HasCredentials { get; init; }
+
     /// <summary>Where the program runs; <see langword="null"/> for that of the image.</summary>
     public required string? WorkingDirectory { get; init; }
 

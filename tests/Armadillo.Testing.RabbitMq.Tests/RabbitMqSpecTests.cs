@@ -74,6 +74,26 @@ public sealed class RabbitMqSpecTests : IDisposable
         AssertRefused(new() { DefinitionsFile = _file }, "line 2 is not valid JSON");
     }
 
+    [Theory]
+    [InlineData("shovel", """{ "src-uri": "amqp://ci:hidden@127.0.0.1:1", "dest-uri": "amqp://" }""", true)]
+    [InlineData("shovel", """{ "src-uri": "amqp://", "dest-uri": "amqp://:1/shop" }""", true)]
+    [InlineData("federation-upstream", """{ "uri": ["amqp:///shop", "amqps://localhost:1"] }""", true)]
+    [InlineData("shovel", """{ "src-uri": "amqp://", "dest-uri": ["amqp:///%2F", "amqp://ci:hidden@/shop?heartbeat=5"] }""", false)]
+    public void A_link_in_the_definitions_is_refused_if_it_can_reach_another_broker(string component, string value, bool isRefused)
+    {
+        File.WriteAllText(_file, $$"""{ "parameters": [{ "component": "{{component}}", "name": "mover", "value": {{value}} }] }""");
+        var spec = new RabbitMqSpec { DefinitionsFile = _file };
+
+        if (isRefused)
+        {
+            AssertRefused(spec, $"{component} 'mover' of the definitions connects to another broker");
+        }
+        else
+        {
+            Assert.NotNull(spec.ToTopologySpec());
+        }
+    }
+
     [Fact]
     [NeedsNoServer]
     public void Lists_can_be_configured_as_arrays_or_with_semicolons()

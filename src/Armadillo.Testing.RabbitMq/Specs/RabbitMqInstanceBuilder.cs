@@ -43,6 +43,7 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         if (spec.ExistingServer is null)
         {
             definitions?.CheckPassword();
+            definitions?.CheckLinks();
             return new RabbitMqInstanceBuilder(spec, settings, definitions).BuildServer();
         }
 

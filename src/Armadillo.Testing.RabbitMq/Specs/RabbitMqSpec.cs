@@ -119,6 +119,7 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// That user becomes an administrator.</description></item>
     /// <item><description>Without a <c>VirtualHost</c>, the fixture uses <c>/</c>, or the first virtual host of the definitions if they do
     /// not have <c>/</c>.</description></item>
+    /// <item><description>A shovel or federation upstream whose URI has a host fails the start.</description></item>
     /// </list>
     /// </remarks>
     public string? DefinitionsFile { get; init => field = _assigned.Add(value); }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.RabbitMq.Existing;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
@@ -95,6 +96,9 @@ internal sealed class StartupDefinitions(JsonObject content, RabbitMqSettings se
 
         return result;
     }
+
+    /// <inheritdoc cref="DefinitionLinks.ThrowIfRemote"/>
+    public void CheckLinks() => DefinitionLinks.ThrowIfRemote(content);
 
     /// <exception cref="SpecException">The kit could not log in as the user of the definitions.</exception>
     public void CheckPassword()

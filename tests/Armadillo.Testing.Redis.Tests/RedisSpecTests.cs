@@ -37,6 +37,38 @@ public sealed class RedisSpecTests
     }
 
     [Fact]
+    public async Task An_included_file_applies_but_cannot_choose_the_port_the_directory_or_the_log()
+    {
+        var developer = Directory.CreateTempSubdirectory("armadillo-redis-").FullName;
+        try
+        {
+            await File.WriteAllTextAsync($"{developer}/redis.conf", $"""
+                port 0
+                daemonize yes
+                dir "{developer}"
+                loglevel warning
+                include {developer}/*.inc
+                """);
+            await File.WriteAllTextAsync($"{developer}/more.inc", $"""
+                LOGFILE {developer}/redis.log
+                pidfile {developer}/redis.pid
+                dir {developer}/missing
+                maxmemory-policy allkeys-lru
+                """);
+
+            await using var run = await KitTopology.StartAsync(new RedisSpec { Arguments = ["--include", $"{developer}/redis.conf"] });
+            await run.Get<RedisServer>().ExecuteAsync("SAVE");
+
+            Assert.Equal("maxmemory-policy\nallkeys-lru", await run.Get<RedisServer>().ExecuteAsync("CONFIG", "GET", "maxmemory-policy"));
+            Assert.Equal(["more.inc", "redis.conf"], Directory.GetFileSystemEntries(developer).Select(Path.GetFileName).Order());
+        }
+        finally
+        {
+            Directory.Delete(developer, recursive: true);
+        }
+    }
+
+    [Fact]
     [NeedsNoServer]
     public void What_cannot_work_is_refused_by_name()
     {

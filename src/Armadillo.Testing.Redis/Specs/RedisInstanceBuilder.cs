@@ -16,7 +16,7 @@ internal static partial class RedisInstanceBuilder
 
     /// <summary>Data survives a kill of the server, as in production, but nobody waits for the disk.</summary>
     private static readonly string[] _defaults =
-        ["--port", "{port}", "--dir", "{data}", "--save", "", "--appendonly", "yes", "--appendfsync", "no", "--databases", "1000"];
+        ["--port", "{port}", "--save", "", "--appendonly", "yes", "--appendfsync", "no", "--databases", "1000"];
 
     /// <summary>Without it, a primary waits 5 s for more replicas before it sends its data to the first.</summary>
     private static readonly string[] _replicationDefaults = ["--repl-diskless-sync-delay", "0"];
@@ -64,8 +64,6 @@ internal static partial class RedisInstanceBuilder
         ServerArguments.RemovePassword(arguments, "--requirepass");
         var password = settings.Password;
         var isReplica = ServerArguments.FindReplicaOf(arguments) >= 0;
-        var mayHaveFiles = password is not null || isReplica || spec.Settings.Count > 0
-            || ServerArguments.RemovePassword([.. arguments], PrimaryPassword) is not null;
 
         var choosesDatabases = spec.Settings.Keys.Contains("databases", StringComparer.OrdinalIgnoreCase)
             || arguments.Contains("--databases", StringComparer.OrdinalIgnoreCase);
@@ -77,7 +75,9 @@ internal static partial class RedisInstanceBuilder
         hasStarted = spec.Image is null ? hasStarted : hasStarted.Then(Condition.Tcp());
 
         // Between the defaults and the arguments, because the last value of a directive wins.
-        string[] includes = settings.PublicLines.Length == 0 ? [] : ["--include", $"{{directory}}/{SettingsFile}"];
+        string[] includes = settings.PublicLines.Length == 0 ? [] : [IncludedFiles.Option, $"{{directory}}/{SettingsFile}"];
+        includes = settings.IncludedFile is { } file ? [IncludedFiles.Option, file, .. includes] : includes;
+        var includedFiles = new IncludedFiles([.. includes, .. arguments]);
 
         // In an image, the executable replaces the entry point, which would run it as a user without access to the directory.
         var executable = spec.Executable ?? "redis-server";
@@ -95,11 +95,11 @@ internal static partial class RedisInstanceBuilder
             Questions = answers => answers.Count > 0 ? []
                 : spec.Image is null ? [new ProgramQuestion(executable, "--version")]
                 : [new ProgramQuestion(executable, "--version"), ImageModules.Question],
-            Prepare = mayHaveFiles ? WriteFilesAsync : null,
+            Prepare = WriteFilesAsync,
             Arguments = plan =>
             [
                 .. Separate(plan).Secrets.Length == 0 ? Array.Empty<string>() : [GetFile(plan)],
-                "--bind", plan.Self.ListenAddress, "--protected-mode", "no",
+                "--protected-mode", "no",
                 .. FindVersion(plan) >= new Version(7, 0) ? _version7Defaults : [],
                 .. choosesDatabases || FindVersion(plan) >= new Version(7, 4) ? [] : _fastExpiry,
 
@@ -113,7 +113,8 @@ internal static partial class RedisInstanceBuilder
 
         async Task WriteFilesAsync(PlanContext plan, CancellationToken cancellationToken)
         {
-            if (includes.Length > 0)
+            await includedFiles.WriteCopiesAsync(plan, cancellationToken).ConfigureAwait(false);
+            if (settings.PublicLines.Length > 0)
             {
                 var path = Path.Combine(plan.Self.Directories.Root, SettingsFile);
                 await File.WriteAllTextAsync(path, settings.PublicLines, cancellationToken).ConfigureAwait(false);
@@ -129,6 +130,8 @@ internal static partial class RedisInstanceBuilder
         (List<string> Arguments, string Secrets) Separate(PlanContext plan)
         {
             var filled = instance.Arguments(plan).ToList();
+            includedFiles.UseCopies(filled, plan);
+            filled.InsertRange(IncludedFiles.FindEnd(filled), GetReservedArguments(plan));
             var primary = FindPrimary(spec, plan, filled);
 
             // After a failover, a primary follows a server that has the same password as itself.
@@ -137,6 +140,13 @@ internal static partial class RedisInstanceBuilder
             return (filled, FormatSetting("requirepass", password) + FormatSetting("masterauth", primaryPassword) + settings.SecretLines);
         }
     }
+
+    /// <summary>They follow the included files, because the kit cannot read one that is only in the image.</summary>
+    private static string[] GetReservedArguments(PlanContext plan) =>
+    [
+        "--port", $"{plan.Self.Port}", "--bind", plan.Self.ListenAddress, "--dir", plan.Self.Directories.Data,
+        "--daemonize", "no", "--logfile", "",
+    ];
 
     /// <returns>Version 0.0 if the server has not said it.</returns>
     private static Version FindVersion(PlanContext plan) =>

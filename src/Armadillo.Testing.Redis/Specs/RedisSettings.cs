@@ -12,6 +12,8 @@ internal sealed class RedisSettings(RedisSpec spec)
 
     public string? PrimaryPassword => Find("masterauth");
 
+    public string? IncludedFile => Find("include")?.Trim().Trim('"', '\'');
+
     /// <summary>The lines that may stay in a kept directory.</summary>
     public string PublicLines => Format(Others.Where(setting => !IsSecret(setting.Key)));
 
@@ -26,7 +28,8 @@ internal sealed class RedisSettings(RedisSpec spec)
     private IEnumerable<KeyValuePair<string, string>> All =>
         spec.Settings.Select(setting => KeyValuePair.Create(setting.Key.ToLowerInvariant(), setting.Value));
 
-    private IEnumerable<KeyValuePair<string, string>> Others => All.Where(setting => setting.Key is not ("requirepass" or "masterauth"));
+    private IEnumerable<KeyValuePair<string, string>> Others =>
+        All.Where(setting => setting.Key is not ("requirepass" or "masterauth" or "include"));
 
     public IEnumerable<string> FindProblems()
     {

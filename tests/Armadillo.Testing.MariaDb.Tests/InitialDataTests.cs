@@ -1,6 +1,7 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Launch;
+using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Tests;
@@ -92,6 +93,21 @@ public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
 
         Assert.Equal(("1", "0"), (await QueryAsync(cached, IsCached), await QueryAsync(adjusted, IsCached)));
         Assert.Equal(await QueryAsync(adjusted, Accounts), await QueryAsync(cached, Accounts));
+    }
+
+    [Fact]
+    [Slow]
+    public async Task MariaDB_is_installed_and_starts_in_a_long_path_with_a_space()
+    {
+        var directory = Directory.CreateDirectory(Path.Combine(Root, $"ci {new string('w', 100)}")).FullName;
+        await using var services = new ServiceCollection().AddArmadillo(options => options.RootDirectory = directory)
+            .BuildServiceProvider();
+        var spec = new MariaDbSpec { CacheDirectory = Cache, LoadTimeZones = false };
+
+        await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(spec);
+
+        var data = await MariaDbQuery.RunAsync(topology.Instances[0].Access["connectionString"], "SELECT @@datadir");
+        Assert.StartsWith(directory, data, StringComparison.Ordinal);
     }
 
     [Theory]

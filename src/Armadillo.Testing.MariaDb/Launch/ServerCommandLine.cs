@@ -11,19 +11,19 @@ namespace Armadillo.Testing.MariaDb.Launch;
 internal static partial class ServerCommandLine
 {
     /// <summary>
-    /// Gets the data directory, the file with the users, the installer and its options, and the server's command line. Without
-    /// <c>--rpm</c>, the installer gives the PAM helper of the machine's own installation to the user.
+    /// Gets the data directory, the file with the users, the installer and its options, and the server's command line. The installer
+    /// must not get <c>--user</c>: it would run <c>chown</c> on each word of the directory's path, and on the machine's own PAM helper.
     /// </summary>
     private const string MariaDbScript =
         InitialData.Check + "if [ ! -d \"$0/mysql\" ]; then PATH=\"${4%/*}:$PATH\"; "
         + InitialData.Take + "\"$2\" --no-defaults --datadir=\"$0\" "
         + "--auth-root-authentication-method=normal --skip-test-db --skip-name-resolve --innodb-log-file-size=16M --loose-debug-no-sync "
-        + "--force --rpm --user=$(id -u) $3 >&2 || exit; "
+        + "--force --rpm $3 >&2 || exit; "
         + InitialData.Leave + "set -- \"$@\" --init-file=\"$1\" $first; fi; shift 3; exec \"$@\" --user=$(id -u)";
 
-    /// <summary>Gets the data directory, the file with the users, the lock that a kill leaves, and the server's command line.</summary>
+    /// <summary>Gets the data directory, the file with the users, and the server's command line.</summary>
     private const string MySqlScript =
-        InitialData.Check + "users=$1; rm -f \"$2\"; shift 2; if [ ! -d \"$0/mysql\" ]; then "
+        InitialData.Check + "users=$1; shift; if [ ! -d \"$0/mysql\" ]; then "
         + InitialData.Take + "\"$@\" --initialize-insecure --default-time-zone=SYSTEM "
         + "--innodb-flush-method=nosync --user=$(id -u) || exit; "
         + InitialData.Leave + "set -- \"$@\" --init-file=\"$users\" $first; fi; exec \"$@\" --user=$(id -u)";
@@ -75,7 +75,7 @@ internal static partial class ServerCommandLine
             // The directory for files that the official image has compiled in belongs to the image's own user.
             return
             [
-                "-c", first + MySqlScript, directories.Data, usersPath, $"{directories.Temporary}/s.lock",
+                "-c", first + MySqlScript, directories.Data, usersPath,
                 executable, .. _commonOptions, .. _mySqlOptions, $"--secure-file-priv={directories.Temporary}",
             ];
         }

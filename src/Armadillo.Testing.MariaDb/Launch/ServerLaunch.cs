@@ -30,7 +30,9 @@ internal sealed class ServerLaunch(ServerOptions options)
     public InstanceSpec CreateSpec()
     {
         var installed = options.Image is null ? ProgramSearch.FindServer(options.Executable) : null;
-        var server = new ServerSpec("/bin/sh", ["--port={port}", "--datadir={data}", "--socket={temp}/s", .. options.Arguments])
+
+        // No Unix socket: its path could not have more than about 100 characters.
+        var server = new ServerSpec("/bin/sh", ["--port={port}", "--datadir={data}", "--socket=", .. options.Arguments])
         {
             Name = options.Name,
             Container = options.Image is null ? null : new ContainerSpec(options.Image),

@@ -1,4 +1,3 @@
-using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Existing;
 using Npgsql;
@@ -12,7 +11,7 @@ namespace Armadillo.Testing.Postgres.Baselines;
 internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBaseline(server)
 {
     private readonly HashSet<uint> _reportedDatabases = [];
-    private List<string>? _capturedSlots;
+    private List<(string Database, string Creation)> _capturedSlots = [];
     private string? _snapshotObstacle;
 
     protected override bool OwnsServerState => false;
@@ -46,6 +45,7 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
     {
         var ids = new List<uint>();
         var databases = await Client.QueryAsync(ServerDatabase.Query, ServerDatabase.Read, cancellationToken).ConfigureAwait(false);
+        await RunDatabases.AddThoseOfApplicationsAsync(databases, Server.Access, cancellationToken).ConfigureAwait(false);
         foreach (var database in databases)
         {
             if (RunDatabases.Contains(database))
@@ -76,7 +76,6 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
         // A database that the queue is creating would look like one of the test.
         using var pause = await Server.Queue.PauseAsync().ConfigureAwait(false);
         var isOwn = await FilterOwnDatabasesAsync(cancellationToken).ConfigureAwait(false);
-        await WarnOfNewSlotsAsync(isOwn, cancellationToken).ConfigureAwait(false);
         var roles = RoleMark.SelectRoles(Names.Prefix);
         return await Client.QueryAsync(
             $"""
@@ -87,6 +86,8 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
                 WHERE setdatabase IN (SELECT oid FROM own) OR (setdatabase = 0 AND setrole IN ({roles}))
             UNION ALL SELECT 'roles', md5(role::text) FROM pg_authid role WHERE oid IN ({roles})
             UNION ALL SELECT 'roles', concat_ws(' ', roleid, member, admin_option) FROM pg_auth_members WHERE member IN ({roles})
+            UNION ALL SELECT 'replication slots', slot_name FROM pg_replication_slots
+                WHERE NOT temporary AND datoid IN (SELECT oid FROM own)
             UNION ALL SELECT 'prepared transactions', gid FROM pg_prepared_xacts WHERE database IN (SELECT datname FROM own)
             """,
             row => (row.GetString(0), row.GetString(1)),
@@ -101,6 +102,7 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
             return;
         }
 
+        _capturedSlots = await ListSlotsAsync(cancellationToken).ConfigureAwait(false);
         ClosePooledConnections();
         try
         {
@@ -130,31 +132,35 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
             $"SELECT datname::text FROM pg_database WHERE {isOwn} AND NOT datistemplate AND oid NOT IN ({TestDatabaseIds})",
             row => row.GetString(0),
             cancellationToken).ConfigureAwait(false);
+        foreach (var name in current)
+        {
+            await LogicalSlots.DropAsync(Client, name).ConfigureAwait(false);
+        }
+
         await Client.ExecuteAsync(current.Select(BuildDropStatement), cancellationToken).ConfigureAwait(false);
         foreach (var database in OpenDatabases)
         {
             await CopyAsync(GetSnapshot(database), database.Name, $"OID {database.Id}", cancellationToken, replaces: false)
                 .ConfigureAwait(false);
         }
+
+        foreach (var (database, creation) in _capturedSlots)
+        {
+            await Server.Access.ExecuteAsync(database, cancellationToken, creation).ConfigureAwait(false);
+        }
     }
 
     private static string BuildDropStatement(string name) => $"DROP DATABASE IF EXISTS {PostgresAccess.Quote(name)} WITH (FORCE)";
 
-    private async Task WarnOfNewSlotsAsync(string isOwn, CancellationToken cancellationToken)
-    {
-        var slots = await Client.QueryAsync(
-            $"""
-            SELECT slot_name::text FROM pg_replication_slots
-            WHERE NOT temporary AND datoid IN (SELECT oid FROM pg_database WHERE {isOwn} AND oid NOT IN ({TestDatabaseIds}))
-            """,
-            row => row.GetString(0),
-            cancellationToken).ConfigureAwait(false);
-        _capturedSlots ??= slots;
-        foreach (var slot in slots.Except(_capturedSlots))
-        {
-            Instance.WarnOnce($"a test has left the replication slot {slot}, which the reset of an existing server keeps.");
-        }
-    }
+    /// <summary>A copy of a database does not have its slots, so the slow path creates them again.</summary>
+    private Task<List<(string Database, string Creation)>> ListSlotsAsync(CancellationToken cancellationToken) => Client.QueryAsync(
+        $"""
+        SELECT database::text, format('SELECT pg_create_logical_replication_slot(%L, %L, false, %L)', slot_name, plugin, two_phase)
+        FROM pg_replication_slots
+        WHERE NOT temporary AND datoid = ANY (ARRAY[{string.Join(", ", OpenDatabases.Select(database => database.Id))}]::oid[])
+        """,
+        row => (row.GetString(0), row.GetString(1)),
+        cancellationToken);
 
     private string GetSnapshot(DatabaseBaseline database) => $"{SnapshotPrefix}{database.Id}";
 

@@ -165,11 +165,21 @@ internal sealed class DatabaseQueue(
 
         _dropListener.Remove(database);
         await database.CloseConnectionsAsync(keepsDataSource: NpgsqlVersions.MustReuseDataSources).ConfigureAwait(false);
-        if (LogicalSlots.MayExist(superuserClient.Server, settings) && !_shutdownTokenSource.IsCancellationRequested)
+        try
         {
-            await LogicalSlots.DropAsync(superuserClient, database.Name).ConfigureAwait(false);
+            if (LogicalSlots.MayExist(superuserClient.Server, settings) && !_shutdownTokenSource.IsCancellationRequested)
+            {
+                await LogicalSlots.DropAsync(superuserClient, database.Name).ConfigureAwait(false);
+            }
         }
+        finally
+        {
+            EnqueueUsed(database);
+        }
+    }
 
+    private void EnqueueUsed(TestDatabase database)
+    {
         lock (_lock)
         {
             // Hundreds may wait to be dropped, and even a disposed data source is large.

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Armadillo.Testing.Kits;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Databases;
@@ -40,26 +39,34 @@ internal static partial class LogicalSlots
             return;
         }
 
-        // A consumer would connect again as soon as it is terminated.
-        var slots = $"pg_replication_slots WHERE database = '{database}'";
-        var statement = $"""
-            DO $$ BEGIN
-                IF EXISTS (SELECT FROM {slots}) THEN
-                    ALTER DATABASE {database} ALLOW_CONNECTIONS false;
-                    COMMIT;
-                    PERFORM pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = '{database}';
-                    PERFORM pg_drop_replication_slot(slot_name) FROM {slots};
-                END IF;
-            END $$
-            """;
         using var limit = new CancellationTokenSource(_dropTimeout);
         try
         {
-            await client.ExecuteAsync([statement], limit.Token).ConfigureAwait(false);
+            await client.ExecuteAsync([BuildDropStatement(database)], limit.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is NpgsqlException or OperationCanceledException)
         {
-            client.Server.AddNote(new Note($"replication slots of database {database} may remain: {e.Message}") { IsWarning = true });
+            throw new InvalidOperationException($"The replication slots of database {database} could not be dropped: {e.Message}", e);
         }
+    }
+
+    /// <summary>
+    /// Returns a statement that drops the slots of a database which is about to be dropped. Even FORCE does not drop a database whose slot
+    /// is in use. The statement must be sent alone, because it commits.
+    /// </summary>
+    public static string BuildDropStatement(string database)
+    {
+        // A consumer would connect again as soon as it is terminated.
+        var slots = $"pg_replication_slots WHERE database = {SqlText.Literal(database)}";
+        return "DO " + SqlText.Literal($"""
+            BEGIN
+                IF EXISTS (SELECT FROM {slots}) THEN
+                    ALTER DATABASE {PostgresAccess.Quote(database)} ALLOW_CONNECTIONS false;
+                    COMMIT;
+                    PERFORM pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = {SqlText.Literal(database)};
+                    PERFORM pg_drop_replication_slot(slot_name) FROM {slots};
+                END IF;
+            END
+            """);
     }
 }

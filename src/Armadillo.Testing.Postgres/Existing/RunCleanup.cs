@@ -23,6 +23,9 @@ internal sealed class RunCleanup(NpgsqlConnection connection, PostgresAccess acc
     /// <returns>What was left alone, and why.</returns>
     public async Task<IReadOnlyList<string>> RemoveOwnAsync(RunDatabases databases)
     {
+        var all = await ListDatabasesAsync().ConfigureAwait(false);
+        await databases.AddThoseOfApplicationsAsync(all, access, cancellationToken).ConfigureAwait(false);
+
         // Until none is left, because a copy of the template may still be in the making.
         while ((await ListDatabasesAsync().ConfigureAwait(false)).FindAll(databases.Contains) is [_, ..] remaining)
         {
@@ -241,6 +244,7 @@ internal sealed class RunCleanup(NpgsqlConnection connection, PostgresAccess acc
             await ExecuteAsync($"ALTER DATABASE {name} IS_TEMPLATE false").ConfigureAwait(false);
         }
 
+        await ExecuteAsync(LogicalSlots.BuildDropStatement(database.Name)).ConfigureAwait(false);
         await ExecuteAsync($"DROP DATABASE IF EXISTS {name} WITH (FORCE)").ConfigureAwait(false);
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Existing;
@@ -45,7 +46,51 @@ internal sealed partial class RunDatabases : IDisposable
     public bool Contains(ServerDatabase database) =>
         database.IsSignedBy(_run) || (database.Owner == _user && _names.ContainsKey(database.Name));
 
+    /// <summary>
+    /// Adds the databases that other processes have created as the tests' user. That user must have its unique name, which only this run
+    /// hands out, and nobody else may have put anything into the database or be connected to it.
+    /// </summary>
+    public async Task AddThoseOfApplicationsAsync(
+        IEnumerable<ServerDatabase> databases, PostgresAccess access, CancellationToken cancellationToken)
+    {
+        foreach (var database in databases.Where(database => _user == _run && database.Owner == _user && !Contains(database)))
+        {
+            if (await IsUsedOnlyByRunAsync(database, access, cancellationToken).ConfigureAwait(false))
+            {
+                _names[database.Name] = true;
+            }
+        }
+    }
+
     public void Dispose() => _listener.Dispose();
+
+    private async Task<bool> IsUsedOnlyByRunAsync(ServerDatabase database, PostgresAccess access, CancellationToken cancellationToken)
+    {
+        // Objects below OID 16384 come with the server, and the superuser owns those of a trusted extension, whoever has created it.
+        var query = $"""
+            SELECT NOT EXISTS (
+                SELECT FROM (
+                    SELECT tableoid, oid, relowner FROM pg_class WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S')
+                    UNION ALL SELECT tableoid, oid, proowner FROM pg_proc
+                    UNION ALL SELECT tableoid, oid, lomowner FROM pg_largeobject_metadata) item (catalog, id, owner)
+                WHERE id >= 16384 AND owner NOT IN ({RoleMark.SelectRoles(_run)})
+                    AND NOT EXISTS (SELECT FROM pg_depend WHERE (classid, objid) = (catalog, id) AND deptype IN ('e', 'i', 'a'))
+                UNION ALL SELECT FROM pg_stat_activity
+                WHERE datid = {database.Id} AND backend_type = 'client backend' AND application_name <> '{PostgresAccess.ApplicationName}'
+                    AND pid <> pg_backend_pid() AND usesysid NOT IN ({RoleMark.SelectRoles(_run)}))
+            """;
+        try
+        {
+            var connection = await access.OpenForResetAsync(database.Name, cancellationToken).ConfigureAwait(false);
+            await using var closesConnection = connection.ConfigureAwait(false);
+            return await connection.QueryAsync(query, row => row.GetBoolean(0), cancellationToken).ConfigureAwait(false) is [true];
+        }
+        catch (PostgresException)
+        {
+            // It is gone, or allows no connections.
+            return false;
+        }
+    }
 
     /// <summary>Without an OWNER clause, the owner of the new database is the role that sent the statement.</summary>
     private void OnCommandEnded(Activity command)

@@ -1,6 +1,7 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 using Npgsql.Replication;
+using Npgsql.Replication.TestDecoding;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
@@ -57,6 +58,44 @@ public sealed class LogicalReplicationTests : ServerTestBase
         Assert.Equal("relay", await server.Queue.MainDatabase.ExecuteScalarAsync<string>(slots));
         Assert.NotNull(await reading);
         Assert.Matches("replication slot relay.*fixture", SpecFixture.ReadWarnings(server.Topology));
+    }
+
+    [Fact]
+    public async Task An_existing_server_loses_the_slot_of_a_test_at_the_reset_and_that_of_the_baseline_at_the_end()
+    {
+        const string Slots = "SELECT coalesce(string_agg(slot_name, ' '), '') FROM pg_replication_slots";
+        await using var foreign = await StartAsync(_spec);
+        var fixture = new PostgresFixture { InitialSpec = new() { ExistingServer = foreign.SuperuserConnectionString, Superuser = true } };
+        await using var disposesFixture = fixture;
+        await fixture.StartAsync();
+        await CreateSlotAsync("relay");
+        await fixture.CaptureBaselineAsync();
+
+        await CreateSlotAsync("left");
+        await fixture.ResetAsync();
+        Assert.Equal("relay", await ChosenNamesTests.QueryAsync(foreign.SuperuserConnectionString, Slots));
+
+        await using var consumer = new LogicalReplicationConnection(fixture.ConnectionString);
+        await consumer.Open();
+        await ChosenNamesTests.QueryAsync(fixture.ConnectionString, "CREATE TABLE notes AS SELECT 1 AS id");
+        var messages = consumer.StartReplication(new TestDecodingReplicationSlot("relay"), default).GetAsyncEnumerator();
+        Assert.True(await messages.MoveNextAsync());
+        await fixture.DisposeAsync();
+
+        await Assert.ThrowsAnyAsync<Exception>(async () =>
+        {
+            await using (messages)
+            {
+                while (await messages.MoveNextAsync())
+                {
+                    // Until the server has ended the connection.
+                }
+            }
+        });
+        Assert.Equal("", await ChosenNamesTests.QueryAsync(foreign.SuperuserConnectionString, Slots));
+
+        Task CreateSlotAsync(string name) => ChosenNamesTests.QueryAsync(
+            fixture.ConnectionString, $"SELECT pg_create_logical_replication_slot('{name}', 'test_decoding')::text");
     }
 
     private static async Task AssertOnlyTouchedRowsAsync(PostgresSpec spec)

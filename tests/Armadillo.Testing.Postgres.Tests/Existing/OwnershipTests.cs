@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Tests.Baselines;
 using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 
@@ -182,6 +183,36 @@ public sealed class OwnershipTests : IAsyncLifetime
         Assert.Contains("database shop_dev is neither reset nor removed", output, StringComparison.Ordinal);
         Assert.Empty(await ListAsync("SELECT datname FROM pg_database WHERE datname = 'Tenant 1'"));
         Assert.Equal(0L, await QueryAsync(tests.Fixture.ConnectionString, "SELECT count(*) FROM orders"));
+    }
+
+    [Fact]
+    public async Task A_database_that_another_process_creates_as_the_unique_user_is_removed()
+    {
+        await using (var fixture = new PostgresFixture { InitialSpec = Spec })
+        {
+            await fixture.StartAsync();
+            await fixture.CaptureBaselineAsync();
+            await CreateWithPsqlAsync(fixture, "tenant_1");
+            await fixture.ResetAsync();
+
+            Assert.Empty(await ListAsync("SELECT datname FROM pg_database WHERE datname ~ 'tenant'"));
+            await CreateWithPsqlAsync(fixture, "tenant_2");
+        }
+
+        Assert.Empty(await ListAsync("SELECT datname FROM pg_database WHERE datname ~ 'tenant|armadillo'"));
+        Assert.Empty(await ListAsync("SELECT rolname FROM pg_roles WHERE rolname ~ 'armadillo'"));
+    }
+
+    private async Task CreateWithPsqlAsync(PostgresFixture fixture, string database)
+    {
+        var (exitCode, output) = await CommandRunner.RunAsync(
+            _foreign.Server.Installation!.GetPath("psql"),
+            [
+                "-X", "-v", "ON_ERROR_STOP=1", "-d", fixture.Server.Instance.Access["url"], "-c", $"CREATE DATABASE {database}",
+                "-c", $@"\connect {database}", "-c", "CREATE EXTENSION citext; CREATE TABLE notes (id serial PRIMARY KEY, text citext)",
+            ],
+            default);
+        Assert.True(exitCode == 0, output);
     }
 
     private static string GetNotes(PostgresFixture fixture) =>

@@ -109,7 +109,7 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_user_that_may_only_list_clients_avoids_their_databases_and_says_what_it_cannot_see()
+    public async Task A_user_that_may_only_list_clients_avoids_their_databases()
     {
         await Foreign.ExecuteAsync("ACL", "SETUSER", "default", "-acl");
         var queue = await ConnectAsync(31);
@@ -121,8 +121,53 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
         await run.ResetAsync();
 
         Assert.Equal((30, "0", 1), (GetDatabase(run), await run.Server.ExecuteAsync("DBSIZE"), await queue.ListLengthAsync("jobs")));
-        var notes = run.Topology.Events.Events.OfType<Note>();
-        Assert.Contains(notes, note => note.Text.Contains("does not allow ACL SETUSER", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_test_reaches_neither_another_database_nor_the_whole_server()
+    {
+        await Foreign.ExecuteAsync("SET", "draft", "kept");
+        await using var run = await StartAsync();
+        await using var client = await ConnectionMultiplexer.ConnectAsync(run.ConnectionString);
+        await using var unselected = await ConnectionMultiplexer.ConnectAsync($"{run.ConnectionString},defaultDatabase=0");
+        var (own, digest) = (client.GetDatabase(), await Foreign.ExecuteAsync("DEBUG", "DIGEST"));
+        Func<Task>[] attempts =
+        [
+            () => client.GetServers()[0].FlushAllDatabasesAsync(),
+            () => client.GetServers()[0].ConfigSetAsync("maxmemory", "1"),
+            () => client.GetDatabase(1).StringSetAsync("draft", "lost"),
+            () => unselected.GetDatabase().StringSetAsync("draft", "lost"),
+            () => unselected.GetServers()[0].FlushDatabaseAsync(),
+            () => own.KeyCopyAsync("order", "draft", destinationDatabase: 0, replace: true),
+            () => own.ScriptEvaluateAsync("redis.call('SELECT', 0) redis.call('DEL', 'draft')"),
+            () => run.Server.ExecuteAsync("SWAPDB", "0", "31"),
+        ];
+
+        foreach (var attempt in attempts)
+        {
+            Assert.Contains("refused: ", (await Assert.ThrowsAnyAsync<Exception>(attempt)).Message, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(digest, await Foreign.ExecuteAsync("DEBUG", "DIGEST"));
+        var (transaction, large) = (own.CreateTransaction(), new string('x', 1 << 20));
+        _ = transaction.StringSetAsync("large", large);
+        Assert.True(await transaction.ExecuteAsync());
+        await own.ScriptEvaluateAsync("redis.call('SET', 'made' .. 'up', 1)");
+        Assert.Equal(large, await own.StringGetAsync("large"));
+        await run.ResetAsync();
+        Assert.Equal("0", await run.Server.ExecuteAsync("DBSIZE"));
+    }
+
+    [Fact]
+    public async Task The_key_of_a_client_that_has_written_and_left_stays()
+    {
+        await using (var run = await StartAsync())
+        {
+            await Foreign.ExecuteAsync("EVAL", "redis.call('SELECT', 31) redis.call('SET', 'jobs', 'send the invoice')", "0");
+            await run.Server.ExecuteAsync("GET", "jobs");
+        }
+
+        Assert.Equal("jobs", await Foreign.ExecuteAsync(31, ["KEYS", "*"], CancellationToken.None));
     }
 
     [Fact]

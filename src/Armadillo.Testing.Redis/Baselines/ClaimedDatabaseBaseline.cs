@@ -15,7 +15,9 @@ internal sealed class ClaimedDatabaseBaseline(RedisServer server, ClaimedDatabas
     {
         using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
         var keys = await ClaimedDatabase.ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
-        keys.RemoveAll(IsExcluded);
+
+        // Restoring a key of somebody else would undo their later writes.
+        keys.RemoveAll(key => IsExcluded(key) || !database.Written.Contains(key));
         await database.LookForVisitorAsync(connection, cancellationToken).ConfigureAwait(false);
         var questions = keys.SelectMany(key => new Command[] { new("PTTL", key), new("DUMP", key) });
         var replies = await connection.SendAsync([new("MULTI"), .. questions, new("EXEC")], cancellationToken).ConfigureAwait(false);

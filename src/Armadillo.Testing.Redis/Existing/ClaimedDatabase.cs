@@ -23,6 +23,8 @@ internal sealed class ClaimedDatabase
 
     public int Number { get; }
 
+    public WrittenKeys Written { get; } = new();
+
     /// <summary>Returns how many connections claim a database, and whether it has no keys.</summary>
     public static async Task<(long Claims, bool IsEmpty)> InspectAsync(
         RedisConnection connection, int number, CancellationToken cancellationToken)
@@ -97,8 +99,7 @@ internal sealed class ClaimedDatabase
         (await _clients.ListOthersAsync(connection, cancellationToken).ConfigureAwait(false)).Find(client => client.Database == Number);
 
     /// <summary>
-    /// Deletes the keys that are not kept and runs commands, in one transaction. Not with FLUSHDB, which shared servers often disable, and
-    /// which modules may take as the order to drop their indexes.
+    /// Deletes the keys that the tests have written, unless they are kept, and runs commands, in one transaction.
     /// </summary>
     /// <returns>Why the keys were left alone; null when they were replaced.</returns>
     /// <exception cref="InvalidOperationException">The claim is lost, so the keys may be those of somebody else.</exception>
@@ -120,11 +121,15 @@ internal sealed class ClaimedDatabase
                 + $"client uses it ({_visitor}); a client of the tests must connect with the fixture's connection string or URL";
         }
 
-        var deletions = keys.Chunk(1000).Select(chunk => new Command(["DEL", .. chunk]));
+        var own = keys.FindAll(Written.Contains);
+        var deletions = own.Chunk(1000).Select(chunk => new Command(["DEL", .. chunk]));
         var replies = await connection.SendAsync([new("MULTI"), .. deletions, .. commands, new("EXEC")], cancellationToken)
             .ConfigureAwait(false);
         new Reply(Items: replies).EnsureSuccess();
-        return null;
+        return own.Count == keys.Count
+            ? null
+            : $"{keys.Count - own.Count} of the keys in database {Number} of the server at {_clients.Server.Endpoint.Authority} were left "
+                + "alone, because they were not written through the fixture's connection string or URL";
     }
 
     /// <summary>Empties the database and gives up the claim.</summary>

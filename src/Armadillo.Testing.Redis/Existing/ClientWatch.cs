@@ -4,8 +4,8 @@ using Armadillo.Testing.Redis.Protocol;
 namespace Armadillo.Testing.Redis.Existing;
 
 /// <summary>
-/// Finds the clients of others on an existing server. Redis does not record who wrote a key, and an empty database may be the idle job
-/// queue of an application, so the connections are the only evidence.
+/// Finds the clients of others on an existing server. An empty database may be the idle job queue of an application, and such a client may
+/// write the same keys as the tests.
 /// </summary>
 internal sealed class ClientWatch
 {
@@ -24,24 +24,8 @@ internal sealed class ClientWatch
     private ClientWatch(RedisAddress givenAddress, RedisAddress? userAddress, long? lastEarlierClient) =>
         (_givenAddress, Server, _lastEarlierClient) = (givenAddress, userAddress ?? givenAddress, lastEarlierClient);
 
-    /// <summary>The address with which the tests and the library connect.</summary>
+    /// <summary>The address of the server itself, with the login of the tests and the library.</summary>
     public RedisAddress Server { get; }
-
-    /// <summary>Which clients of others go unnoticed because the server does not allow a command; null when it allows all.</summary>
-    public string? BlindSpot
-    {
-        get
-        {
-            if (_lastEarlierClient is null)
-            {
-                return "the server does not allow CLIENT LIST, so an application that connects during the tests may lose its keys";
-            }
-
-            return HasOwnUser
-                ? null
-                : "the server does not allow ACL SETUSER, so an application that connects as the tests' user meanwhile may lose its keys";
-        }
-    }
 
     private bool HasOwnUser => Server != _givenAddress;
 

@@ -21,15 +21,13 @@ internal sealed class RedisLease : IServerLease
     private readonly ConcurrentDictionary<int, ClaimedDatabase> _claimed = [];
     private readonly ConcurrentQueue<string> _notes = [];
     private readonly ClientWatch _clients;
+    private readonly ClaimProxy _proxy;
     private readonly int _databaseCount;
 
     private RedisLease(ClientWatch clients, int databaseCount)
     {
         (_clients, _databaseCount) = (clients, databaseCount);
-        if (clients.BlindSpot is { } blindSpot)
-        {
-            _notes.Enqueue(blindSpot);
-        }
+        _proxy = new ClaimProxy(Server.Endpoint, number => _claimed.GetValueOrDefault(number)?.Written);
     }
 
     public RedisAddress Server => _clients.Server;
@@ -37,7 +35,9 @@ internal sealed class RedisLease : IServerLease
     /// <summary>The database of applications, and of tests that ask for the server.</summary>
     public ClaimedDatabase Database { get; private set; } = null!;
 
-    public IReadOnlyDictionary<string, string> Access => Server.Describe(Database.Number);
+    public IReadOnlyDictionary<string, string> Access => Server.At(_proxy.Endpoint.Authority).Describe(Database.Number);
+
+    public Uri ProxyEndpoint => _proxy.Endpoint;
 
     public IReadOnlyList<string> Notes => [.. _notes];
 
@@ -53,16 +53,16 @@ internal sealed class RedisLease : IServerLease
 
         var databaseCount = await CountDatabasesAsync(connection, cancellationToken).ConfigureAwait(false);
         var clients = await ClientWatch.StartAsync(server, connection, cancellationToken).ConfigureAwait(false);
+        var lease = new RedisLease(clients, databaseCount);
         try
         {
-            var lease = new RedisLease(clients, databaseCount);
             lease.Database = await lease.ClaimAsync(_startTimeout, cancellationToken).ConfigureAwait(false);
             return lease;
         }
         catch
         {
             // The cause matters more. A later run removes the user.
-            await clients.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await lease.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
@@ -157,6 +157,7 @@ internal sealed class RedisLease : IServerLease
     {
         try
         {
+            await _proxy.DisposeAsync().ConfigureAwait(false);
             await Task.WhenAll(_claimed.Keys.Select(ReleaseAsync)).ConfigureAwait(false);
         }
         finally

@@ -87,7 +87,7 @@ internal sealed class RedisProbe(RedisServer server) : ActivityProbe
 
     private async Task<RedisConnection> ConnectAsync(CancellationToken cancellationToken)
     {
-        var connection = _connection = await RedisConnection.OpenAsync(server.Instance, cancellationToken).ConfigureAwait(false);
+        var connection = _connection = await server.OpenForReadingAsync(cancellationToken).ConfigureAwait(false);
         _changes = server.Lease is null ? await KeyChanges.TryStartAsync(server.Instance, cancellationToken).ConfigureAwait(false) : null;
         if (_changes is not null
             && await connection.SendAsync([_changes.TrackingCommand], cancellationToken).ConfigureAwait(false) is [{ Error: not null }])

@@ -35,7 +35,7 @@ internal sealed class RedisRecords(RedisServer server, TestRedis? isolated = nul
 
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
-        using var connection = await RedisConnection.OpenAsync(server.Instance, cancellationToken).ConfigureAwait(false);
+        using var connection = await server.OpenForReadingAsync(cancellationToken).ConfigureAwait(false);
         await NoteFlushAsync(connection, records, cancellationToken).ConfigureAwait(false);
         List<int> databases = OnlyDatabase is { } number
             ? [number]

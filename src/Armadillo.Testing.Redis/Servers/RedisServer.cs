@@ -134,6 +134,11 @@ public sealed class RedisServer : IRecordableResource
         return (await connection.ExecuteAsync(new Command(command), cancellationToken).ConfigureAwait(false)).Text;
     }
 
+    /// <summary>Connects around the proxy of an existing server, which would take the kit's own scripts for writes of the tests.</summary>
+    internal Task<RedisConnection> OpenForReadingAsync(CancellationToken cancellationToken) => Lease is { } lease
+        ? RedisConnection.OpenAsync(lease.Server, cancellationToken)
+        : RedisConnection.OpenAsync(Instance, cancellationToken);
+
     internal Dictionary<string, string> DescribeAccess(int database) => Lease?.Server.At(Instance.Address).Describe(database)
         ?? RedisAddress.Describe(Instance.Address, database, Instance.Access.GetValueOrDefault("password"));
 

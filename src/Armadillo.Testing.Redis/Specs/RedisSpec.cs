@@ -59,8 +59,8 @@ public sealed record RedisSpec : ITopologySpec
     /// </summary>
     /// <remarks>
     /// <para>
-    /// The tests' user has a random name that ends with its checksum. Keys carry no evidence of their creator, so the kit watches the
-    /// connections.
+    /// Tests and applications connect through a proxy on loopback. It refuses commands in unclaimed databases and those that affect the
+    /// whole server, and notes which keys the tests write. The tests' user has a random name that ends with its checksum.
     /// </para>
     /// <list type="bullet">
     /// <item><description>The fixture and each <c>TestRedis</c> claim a database that is empty and that no other client has selected, from
@@ -68,9 +68,8 @@ public sealed record RedisSpec : ITopologySpec
     /// <c>armadillo-testing:database:NUMBER</c>, so it ends with its process.</description></item>
     /// <item><description>When all databases are claimed, a test waits up to 2 minutes for one, and a fixture 30 s. Redis has 16 by
     /// default; <c>--databases 64</c> allows more parallel tests.</description></item>
-    /// <item><description>The reset restores the keys of the fixture's database, and the failure bundle lists only claimed databases. Other
-    /// databases, settings, users, functions and search indexes are not reset. The kit never sends <c>FLUSHALL</c>, <c>FLUSHDB</c>,
-    /// <c>CONFIG</c>, <c>SWAPDB</c> or <c>DEBUG</c>, but it does not stop your tests from sending them.</description></item>
+    /// <item><description>The reset restores the keys of the fixture's database, and the failure bundle lists only claimed databases.
+    /// Tests cannot change other databases, settings, users, functions or search indexes.</description></item>
     /// <item><description>The keys of a killed test process stay, because nothing proves that nobody else has written to that database.
     /// Later runs skip it, and name it when no database is left.</description></item>
     /// </list>
@@ -81,23 +80,13 @@ public sealed record RedisSpec : ITopologySpec
     /// and the next test gets another database.
     /// </para>
     /// <para>
-    /// Redis does not record who wrote a key. A client goes unnoticed if it writes to a claimed database and then disconnects or selects
-    /// another one before the check. If an application does that, keep it in the low database numbers, or let the library start the server.
+    /// Only keys that were written through the proxy are deleted. A script can make up the names of its keys, so once the tests have run
+    /// one in a database, all keys of that database count as theirs, unless another client is there.
     /// </para>
-    /// <list type="table">
-    /// <listheader>
-    /// <term>The user in the address may not run</term> <description>Consequence, which the output also states</description>
-    /// </listheader>
-    /// <item>
-    /// <term><c>ACL LIST</c>, <c>SETUSER</c> or <c>DELUSER</c></term> <description>a client that connects during the tests as the same user
-    /// counts as one of the tests</description>
-    /// </item>
-    /// <item>
-    /// <term><c>CLIENT LIST</c></term> <description>the start fails unless <c>INFO</c> shows that the server has no other client, or other
-    /// tests are running; later clients go unnoticed</description>
-    /// </item>
-    /// </list>
-    /// <para>The rule <c>-@dangerous</c> removes all of these commands. Allow at least <c>+client|list</c> for such a user.</para>
+    /// <para>
+    /// If the user in the address may not run <c>CLIENT LIST</c>, the start fails unless <c>INFO</c> shows that the server has no other
+    /// client, or other tests are running. The rule <c>-@dangerous</c> removes that command, so allow <c>+client|list</c>.
+    /// </para>
     /// </remarks>
     [ServerChoice]
     public string? ExistingServer { get; init => field = _assigned.Add(value); }

@@ -104,7 +104,7 @@ public sealed record InstancePlan
     {
         if (Spec.External is not null || Allocation.Ports.Count == 0)
         {
-            return Spec.External?.Endpoint;
+            return Lease?.ProxyEndpoint ?? Spec.External?.Endpoint;
         }
 
         var scheme = Spec.Scheme ?? (Spec.Readiness.UsesHttp ? "http" : "tcp");

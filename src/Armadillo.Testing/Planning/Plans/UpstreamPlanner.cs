@@ -8,7 +8,7 @@ internal static class UpstreamPlanner
     /// <summary>Returns the plan with the server's real address, and with values that lead through its links.</summary>
     public static async Task<InstancePlan> AddUpstreamAsync(InstancePlan plan, PlanContext context, CancellationToken cancellationToken)
     {
-        var endpoint = plan.CallbackServer?.Current.Endpoint ?? plan.Spec.External!.Endpoint;
+        var endpoint = plan.CallbackServer?.Current.Endpoint ?? plan.Lease?.ProxyEndpoint ?? plan.Spec.External!.Endpoint;
         var leased = context.Self;
         KeyValuePair<string, int>[] ports = [new(leased.Ports[0].Key, endpoint.Port)];
         var values = ServerAccess.Describe(plan, endpoint, ports, context);

@@ -10,6 +10,11 @@ public interface IServerLease : IAsyncDisposable
     IReadOnlyDictionary<string, string> Access { get; }
 
     /// <summary>
+    /// The address of the kit's own proxy, which clients and links use instead of the server's. Default: null, for the server itself.
+    /// </summary>
+    Uri? ProxyEndpoint => null;
+
+    /// <summary>
     /// Where the lease differs from the spec, and what it has left alone. The test run prints these notes after the start, and later ones
     /// when the lease has been disposed. Default: none.
     /// </summary>

@@ -14,8 +14,15 @@ public sealed class ObservedRedis : RedisFixture
     protected override RedisSpec Configure(RedisSpec spec) => spec with { Arguments = ["--enable-debug-command", "yes"] };
 }
 
+/// <summary>For clients that send single commands, of which the first stands for the login.</summary>
+[ObserveConnections]
+public sealed class OpenRedis : RedisFixture
+{
+    protected override RedisSpec Configure(RedisSpec spec) => spec with { Authentication = false };
+}
+
 /// <summary>Provokes each error for real, and then injects it.</summary>
-public sealed partial class RedisFailurePointTests(RedisServer server, TestRedis database) : IClassFixture<ObservedRedis>
+public sealed partial class RedisFailurePointTests(RedisServer server, TestRedis database) : IClassFixture<OpenRedis>
 {
     public static TheoryData<string, string, RedisProtocol> Errors => new()
     {

@@ -14,7 +14,8 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
 
     private RedisSpec Spec => new() { ExistingServer = Foreign.Instance.Address };
 
-    public async Task InitializeAsync() => _foreign = await KitTopology.StartAsync(new RedisSpec { Arguments = ["--databases", "32"] });
+    public async Task InitializeAsync() =>
+        _foreign = await KitTopology.StartAsync(new RedisSpec { Authentication = false, Arguments = ["--databases", "32"] });
 
     public async Task DisposeAsync()
     {

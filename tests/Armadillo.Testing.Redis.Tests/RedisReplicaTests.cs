@@ -116,6 +116,9 @@ public sealed class RedisReplicaTests
         var disturbed = await tests.RunAsync(async () =>
         {
             Assert.Null(await system.GetServer<RedisServer>("replica").ExecuteAsync("GET", "key"));
+
+            // Sentinel finds the replica only if it can log in to the primary.
+            await system.Topology.WaitAsync(Condition.LogLine(@"\+slave slave "), system["sentinel"], TimeSpan.FromMinutes(1));
             await system["primary"].KillAsync();
         });
 
@@ -158,7 +161,8 @@ public sealed class RedisReplicaTests
             Name = "sentinel",
             Files = new Dictionary<string, string>
             {
-                ["sentinel.conf"] = "bind 127.0.0.1\nport {port}\nsentinel monitor main {primary:host} {primary:port} 1\n",
+                ["sentinel.conf"] = "bind 127.0.0.1\nport {port}\nsentinel monitor main {primary:host} {primary:port} 1\n"
+                    + "sentinel auth-pass main {primary:password}\n",
             },
         });
 }

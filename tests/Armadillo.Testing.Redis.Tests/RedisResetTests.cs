@@ -115,7 +115,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     }
 
     [Theory]
-    [InlineData("CONFIG SET requirepass other", "slow reset of redis: the fast reset failed: Redis: NOAUTH")]
+    [InlineData("CONFIG SET requirepass other", "slow reset of redis: the fast reset failed: Redis: WRONGPASS")]
     [InlineData("ACL SETUSER default -@all", "slow reset of redis: the fast reset failed: Redis: NOPERM")]
     [InlineData("SET text other; CLIENT PAUSE 1000000 WRITE", "^$")]
     public async Task A_test_cannot_lock_the_reset_out(string commands, string expected)

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Tests.Baselines;
 using StackExchange.Redis;
 
@@ -37,6 +38,28 @@ public sealed class RedisSpecTests
     }
 
     [Fact]
+    public async Task A_client_needs_the_random_password_by_default()
+    {
+        await using var run = await KitTopology.StartAsync(new RedisSpec());
+        using var stranger = await RedisConnection.OpenAsync(new RedisAddress(run.Instance.Endpoint!, null, null), default);
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => stranger.ExecuteAsync(new Command("DBSIZE"), default));
+
+        Assert.Contains("NOAUTH", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($":{run.Instance.Access["password"]}@", run.Instance.Access["url"], StringComparison.Ordinal);
+        Assert.DoesNotContain(run.Instance.Access["password"], run.Instance.Plan.Arguments);
+    }
+
+    [Fact]
+    public async Task A_spec_with_rules_for_the_default_user_gets_no_random_password()
+    {
+        await using var run = await KitTopology.StartAsync(
+            new RedisSpec { Settings = new Dictionary<string, string> { ["user"] = "default on nopass ~* &* +@all" } });
+
+        Assert.Equal("PONG", await run.Get<RedisServer>().ExecuteAsync("PING"));
+    }
+
+    [Fact]
     public async Task An_included_file_applies_but_cannot_choose_the_port_the_directory_or_the_log()
     {
         var developer = Directory.CreateTempSubdirectory("armadillo-redis-").FullName;
@@ -47,6 +70,7 @@ public sealed class RedisSpecTests
                 daemonize yes
                 dir "{developer}"
                 loglevel warning
+                requirepass production
                 include {developer}/*.inc
                 """);
             await File.WriteAllTextAsync($"{developer}/more.inc", $"""
@@ -74,6 +98,7 @@ public sealed class RedisSpecTests
     {
         AssertRefused(new() { Password = "hidden", Arguments = ["--requirepass", "other"] }, "different passwords");
         AssertRefused(new() { Password = "hidden,ssl=true" }, "comma");
+        AssertRefused(new() { Password = "hidden", Authentication = false }, "needs Authentication");
         AssertRefused(new() { Settings = new Dictionary<string, string> { ["Port"] = "1" } }, "'port' is set by this library");
         AssertRefused(new() { Settings = new Dictionary<string, string> { ["hz"] = "10\nport 1" } }, "more than one line");
 

@@ -9,7 +9,7 @@ public sealed class ShopSystem() : SystemFixture(
     new RedisSpec { Name = "cache" },
     new ApplicationSpec<Program>("web")
     {
-        Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}", ["Cache"] = "{cache:address}" },
+        Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}", ["Cache"] = "{cache:connectionString}" },
     });
 
 public sealed class SystemTests(ShopSystem shop) : IClassFixture<ShopSystem>

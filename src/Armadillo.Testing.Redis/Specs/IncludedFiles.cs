@@ -34,6 +34,8 @@ internal sealed class IncludedFiles
         }
     }
 
+    public IEnumerable<string> Lines => _copies.Values.SelectMany(lines => lines);
+
     /// <summary>Returns the position after the last included file, from where arguments override all files.</summary>
     public static int FindEnd(IReadOnlyList<string> arguments) => FindPaths(arguments).LastOrDefault(-1) + 1;
 

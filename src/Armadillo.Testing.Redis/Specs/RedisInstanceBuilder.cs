@@ -13,6 +13,7 @@ internal static partial class RedisInstanceBuilder
 {
     private const string PrimaryPassword = "--masterauth";
     private const string SettingsFile = "settings.conf";
+    private const string SecretsFile = "password.conf";
 
     /// <summary>Data survives a kill of the server, as in production, but nobody waits for the disk.</summary>
     private static readonly string[] _defaults =
@@ -62,7 +63,6 @@ internal static partial class RedisInstanceBuilder
     {
         List<string> arguments = [.. GetReplicaArguments(spec), .. spec.Arguments];
         ServerArguments.RemovePassword(arguments, "--requirepass");
-        var password = settings.Password;
         var isReplica = ServerArguments.FindReplicaOf(arguments) >= 0;
 
         var choosesDatabases = spec.Settings.Keys.Contains("databases", StringComparer.OrdinalIgnoreCase)
@@ -78,6 +78,10 @@ internal static partial class RedisInstanceBuilder
         string[] includes = settings.PublicLines.Length == 0 ? [] : [IncludedFiles.Option, $"{{directory}}/{SettingsFile}"];
         includes = settings.IncludedFile is { } file ? [IncludedFiles.Option, file, .. includes] : includes;
         var includedFiles = new IncludedFiles([.. includes, .. arguments]);
+
+        // The rules for the default user replace its password, so the kit could not log in with one of its own.
+        string[] directives = [.. includedFiles.Lines, .. settings.AllLines, .. string.Join(' ', arguments).Split("--")];
+        var needsPassword = settings is { Password: null, IsLoginOff: false } && !directives.Any(DefaultUserRules().IsMatch);
 
         // In an image, the executable replaces the entry point, which would run it as a user without access to the directory.
         var executable = spec.Executable ?? "redis-server";
@@ -98,7 +102,6 @@ internal static partial class RedisInstanceBuilder
             Prepare = WriteFilesAsync,
             Arguments = plan =>
             [
-                .. Separate(plan).Secrets.Length == 0 ? Array.Empty<string>() : [GetFile(plan)],
                 "--protected-mode", "no",
                 .. FindVersion(plan) >= new Version(7, 0) ? _version7Defaults : [],
                 .. choosesDatabases || FindVersion(plan) >= new Version(7, 4) ? [] : _fastExpiry,
@@ -108,11 +111,16 @@ internal static partial class RedisInstanceBuilder
                 .. plan.Answers is [_, var modules] ? ImageModules.GetArguments(modules, [.. arguments, .. spec.Settings.Values]) : [],
                 .. Separate(plan).Arguments,
             ],
-            Access = plan => RedisAddress.Describe($"{plan.Self.Address}:{plan.Self.Port}", 0, password),
+            Access = plan => RedisAddress.Describe($"{plan.Self.Address}:{plan.Self.Port}", 0, Separate(plan).Password),
         };
 
         async Task WriteFilesAsync(PlanContext plan, CancellationToken cancellationToken)
         {
+            if (needsPassword)
+            {
+                await RandomPassword.CreateAsync(plan, cancellationToken).ConfigureAwait(false);
+            }
+
             await includedFiles.WriteCopiesAsync(plan, cancellationToken).ConfigureAwait(false);
             if (settings.PublicLines.Length > 0)
             {
@@ -120,24 +128,33 @@ internal static partial class RedisInstanceBuilder
                 await File.WriteAllTextAsync(path, settings.PublicLines, cancellationToken).ConfigureAwait(false);
             }
 
-            if (Separate(plan).Secrets is { Length: > 0 } secrets)
+            if (Separate(plan) is { Secrets.Length: > 0 } start)
             {
-                await SecretFile.WriteAsync(GetFile(plan), secrets, cancellationToken).ConfigureAwait(false);
+                await SecretFile.WriteAsync(start.SecretsPath, start.Secrets, cancellationToken).ConfigureAwait(false);
             }
         }
 
         // Only now, because the password of the primary may be a placeholder.
-        (List<string> Arguments, string Secrets) Separate(PlanContext plan)
+        (List<string> Arguments, string? Password, string Secrets, string SecretsPath) Separate(PlanContext plan)
         {
             var filled = instance.Arguments(plan).ToList();
-            includedFiles.UseCopies(filled, plan);
-            filled.InsertRange(IncludedFiles.FindEnd(filled), GetReservedArguments(plan));
             var primary = FindPrimary(spec, plan, filled);
+            var random = RandomPassword.Find(plan);
+            var password = needsPassword ? random : settings.Password;
 
             // After a failover, a primary follows a server that has the same password as itself.
             var primaryPassword = ServerArguments.RemovePassword(filled, PrimaryPassword) ?? settings.PrimaryPassword
                 ?? (primary is null ? password : primary.Access.GetValueOrDefault("password"));
-            return (filled, FormatSetting("requirepass", password) + FormatSetting("masterauth", primaryPassword) + settings.SecretLines);
+            var secrets = FormatSetting("requirepass", password) + FormatSetting("masterauth", primaryPassword) + settings.SecretLines;
+
+            // What the kit has made may stay in a kept directory, so that the server can be started again by hand.
+            var isRandom = password == random && primaryPassword == random && settings.SecretLines.Length == 0;
+            var path = isRandom ? Path.Combine(plan.Self.Directories.Root, SecretsFile) : SecretFile.GetUserSecretPath(plan, SecretsFile);
+            string[] login = secrets.Length == 0 ? [] : [IncludedFiles.Option, path];
+
+            includedFiles.UseCopies(filled, plan);
+            filled.InsertRange(IncludedFiles.FindEnd(filled), [.. login, .. GetReservedArguments(plan)]);
+            return (filled, password, secrets, path);
         }
     }
 
@@ -153,8 +170,6 @@ internal static partial class RedisInstanceBuilder
         plan.Answers is [var answer, ..] && PrintedVersion().Match(answer.Output) is { Success: true } match
             ? Version.Parse(match.Groups["version"].ValueSpan)
             : new Version(0, 0);
-
-    private static string GetFile(PlanContext plan) => SecretFile.GetUserSecretPath(plan, "password.conf");
 
     /// <summary>As bytes, so that no character means anything to the parser of the file.</summary>
     private static string FormatSetting(string name, string? password) => password is null
@@ -192,4 +207,7 @@ internal static partial class RedisInstanceBuilder
 
     [GeneratedRegex(@"\bv=(?<version>[0-9]{1,4}\.[0-9]{1,4})")]
     private static partial Regex PrintedVersion();
+
+    [GeneratedRegex(@"^(aclfile|user\s+default)\s", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex DefaultUserRules();
 }

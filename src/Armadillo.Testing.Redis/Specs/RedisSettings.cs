@@ -10,6 +10,9 @@ internal sealed class RedisSettings(RedisSpec spec)
     /// <summary>The password, however the spec gives it; null for none.</summary>
     public string? Password => Passwords.FirstOrDefault();
 
+    /// <summary>Whether the spec turns the login off. An empty password does that too, as in Redis itself.</summary>
+    public bool IsLoginOff => !spec.Authentication || (Password is null && MentionsPassword);
+
     public string? PrimaryPassword => Find("masterauth");
 
     public string? IncludedFile => Find("include")?.Trim().Trim('"', '\'');
@@ -18,6 +21,11 @@ internal sealed class RedisSettings(RedisSpec spec)
     public string PublicLines => Format(Others.Where(setting => !IsSecret(setting.Key)));
 
     public string SecretLines => Format(Others.Where(setting => IsSecret(setting.Key)));
+
+    public string[] AllLines => Format(Others).Split('\n');
+
+    private bool MentionsPassword => spec.Password is not null || All.Any(setting => setting.Key == "requirepass")
+        || spec.Arguments.Contains("--requirepass", StringComparer.OrdinalIgnoreCase);
 
     private List<string> Passwords =>
     [
@@ -36,6 +44,11 @@ internal sealed class RedisSettings(RedisSpec spec)
         if (Passwords.Count > 1)
         {
             yield return "Password, the setting 'requirepass' and the argument --requirepass give different passwords; keep only one.";
+        }
+
+        if (!spec.Authentication && Password is not null)
+        {
+            yield return "A password needs Authentication; leave one of them out.";
         }
 
         // Not the argument, with which such a password has always been accepted for clients that use the URL.

@@ -91,8 +91,15 @@ public sealed record RedisSpec : ITopologySpec
     [ServerChoice]
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
-    /// <summary>The password that clients need, which connection strings include. It cannot contain a comma. Default: none.</summary>
+    /// <summary>
+    /// The password that clients need, which connection strings include. It cannot contain a comma. Default: a random one, which the
+    /// Redis servers of a topology share.
+    /// </summary>
+    /// <remarks>The kit makes none if the spec has an <c>aclfile</c> or rules for the user <c>default</c>.</remarks>
     public string? Password { get; init => field = _assigned.Add(value); }
+
+    /// <summary>Whether clients of a server that the kit starts need a password. Default: yes.</summary>
+    public bool Authentication { get; init => field = _assigned.Add(value); } = true;
 
     /// <summary>
     /// Directives of <c>redis.conf</c> with their values as written there, for example <c>maxmemory-policy</c> and <c>allkeys-lru</c>. They
@@ -128,7 +135,7 @@ public sealed record RedisSpec : ITopologySpec
     /// <list type="bullet">
     /// <item><description>The arguments <c>--replicaof</c>, <c>{primary:host}</c>, <c>{primary:port}</c> do the same. A replica can follow
     /// another replica.</description></item>
-    /// <item><description>A replica requires no password unless it has a <c>Password</c>. Give all servers the same one if they are to swap
+    /// <item><description>If you set a <c>Password</c>, give all servers the same one if they are to swap
     /// roles.</description></item>
     /// <item><description>With <c>[AllowLinkFaults]</c>, replication goes through links, and each server announces the port of its link, so
     /// that connections that Sentinel arranges go through links too. <c>ExecuteAsync</c> and <c>WaitForCatchUpAsync</c> connect

@@ -12,7 +12,7 @@ public sealed class Shop() : SystemFixture(
     new RedisSpec { Name = "cache" },
     new ApplicationSpec<Program>("web")                                          // your project
     {
-        Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}", ["Cache"] = "{cache:address}" },
+        Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}", ["Cache"] = "{cache:connectionString}" },
     });
 
 public sealed class OrderTests(Shop shop) : IClassFixture<Shop>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Search;
 using Armadillo.Testing.Kits;
 
@@ -8,7 +9,7 @@ namespace Armadillo.Testing.ArangoDb.Baselines;
 /// <summary>
 /// The baseline of a single server or cluster. The fast path compares it with the server and undoes the differences over HTTP. The slow
 /// path restores the data directory of a single server. The servers of a cluster would have to go back at the same instant, so a cluster
-/// is replaced instead.
+/// is replaced instead. On an existing deployment, it has only what the topology has created, and is replaced too.
 /// </summary>
 /// <param name="arango">The topology.</param>
 /// <param name="server">The single server, or a coordinator.</param>
@@ -27,6 +28,8 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     private readonly StoredUsers _users = new(new DatabaseClient(server, DatabaseClient.SystemDatabase), new(arango, server));
     private readonly Dictionary<string, StoredDatabase> _databases = [];
 
+    private List<string> _claimedUsers = [];
+
     /// <summary>The position at which the server last equalled the baseline; null when unknown.</summary>
     private string? _position;
 
@@ -40,8 +43,17 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
             await _databases[database.Name].CaptureAsync(arango.Exclusions, cancellationToken).ConfigureAwait(false);
         }
 
-        await _users.CaptureAsync(cancellationToken).ConfigureAwait(false);
-        if (arango is not ArangoCluster)
+        if (server.Claims is { } claims)
+        {
+            _claimedUsers = claims.List(DeploymentClaims.User);
+            claims.ChangedUsers.Clear();
+        }
+        else
+        {
+            await _users.CaptureAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (arango is ArangoSingleServer { IsDeployment: false })
         {
             await SaveDataDirectoryAsync(["LOCK"], cancellationToken).ConfigureAwait(false);
         }
@@ -80,7 +92,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
             return e.Message;
         }
 
-        if (arango is ArangoCluster cluster)
+        if (arango is ArangoCluster { IsDeployment: false } cluster)
         {
             await cluster.Recovery.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -90,9 +102,9 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
     public override Task RestoreAsync(CancellationToken cancellationToken)
     {
-        if (arango is ArangoCluster)
+        if (arango is not ArangoSingleServer { IsDeployment: false })
         {
-            throw new InvalidOperationException("a cluster is not restored in place");
+            throw new InvalidOperationException($"{(arango.IsDeployment ? "a deployment" : "a cluster")} is not restored in place");
         }
 
         return base.RestoreAsync(cancellationToken);
@@ -134,7 +146,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         {
             var pass = new ResetPass(arango.Exclusions, HasApplication) { IsFirst = number == 1 };
             await RestoreDatabasesAsync(pass, cancellationToken).ConfigureAwait(false);
-            await _users.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+            await RestoreUsersAsync(pass, cancellationToken).ConfigureAwait(false);
             NoteKept(pass.KeptObjects);
             foreach (var (collection, time) in pass.Scans)
             {
@@ -162,6 +174,26 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         }
     }
 
+    /// <summary>On a deployment, the kit may not read or restore passwords, so a changed user needs a new topology.</summary>
+    private async Task RestoreUsersAsync(ResetPass pass, CancellationToken cancellationToken)
+    {
+        if (server.Claims is not { } claims)
+        {
+            await _users.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        if (_claimedUsers.Find(claims.ChangedUsers.ContainsKey) is { } changed)
+        {
+            throw new IrreversibleChangeException($"the test changed the user {changed}");
+        }
+
+        foreach (var user in claims.List(DeploymentClaims.User).Except(_claimedUsers))
+        {
+            await _system.DeleteAsync(DatabaseClient.GetPath("user", user), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     private async Task RestoreDatabasesAsync(ResetPass pass, CancellationToken cancellationToken)
     {
         // New databases first, because they may use the analyzers of _system.
@@ -177,7 +209,8 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
             var exists = current.Exists(database => database.Name == name);
             if (await stored.PrepareAsync(_system, exists, pass, cancellationToken).ConfigureAwait(false))
             {
-                recreated.Add(name);
+                // Its permissions have gone with it.
+                recreated.Add(arango.IsDeployment ? throw new IrreversibleChangeException($"the test dropped database {name}") : name);
             }
         }
 

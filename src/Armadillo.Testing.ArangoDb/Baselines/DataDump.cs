@@ -28,7 +28,11 @@ internal sealed class DataDump(ArangoServer server, ResetExclusions exclusions)
             await AddDefinitionsAsync(database, cancellationToken).ConfigureAwait(false);
         }
 
-        await AddUsersAsync(new DatabaseClient(server, DatabaseClient.SystemDatabase), cancellationToken).ConfigureAwait(false);
+        if (!server.IsExternal)
+        {
+            await AddUsersAsync(new DatabaseClient(server, DatabaseClient.SystemDatabase), cancellationToken).ConfigureAwait(false);
+        }
+
         return _lines;
     }
 

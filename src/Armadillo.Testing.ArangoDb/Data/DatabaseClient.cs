@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Data;
@@ -17,10 +18,13 @@ internal sealed class DatabaseClient(ArangoServer server, string name)
 
     public string Name => name;
 
+    /// <summary>Lists all databases, or on an existing deployment those that the topology has created.</summary>
     public static async Task<List<DatabaseClient>> ListAsync(ArangoServer server, CancellationToken cancellationToken)
     {
         var response = await new DatabaseClient(server, SystemDatabase).GetAsync("database", cancellationToken).ConfigureAwait(false);
-        return [.. response["result"]!.AsArray().Select(database => new DatabaseClient(server, $"{database}"))];
+        var names = response["result"]!.AsArray().Select(database => $"{database}")
+            .Where(database => server.Claims?.Contains(DeploymentClaims.Database, database) ?? true);
+        return [.. names.Select(database => new DatabaseClient(server, database))];
     }
 
     /// <summary>Returns a path below <c>/_api</c> in which the names stay text.</summary>

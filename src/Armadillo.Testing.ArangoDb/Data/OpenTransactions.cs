@@ -27,27 +27,30 @@ internal sealed class OpenTransactions(ArangoServer server)
             ids = [.. ids.Intersect(await ListAsync(cancellationToken).ConfigureAwait(false))];
         }
 
+        var abortedCount = 0;
         foreach (var id in ids)
         {
-            await AbortAsync(id, cancellationToken).ConfigureAwait(false);
+            abortedCount += await TryAbortAsync(id, cancellationToken).ConfigureAwait(false) ? 1 : 0;
         }
 
-        return ids.Count;
+        return abortedCount;
     }
 
-    private async Task AbortAsync(string id, CancellationToken cancellationToken)
+    private async Task<bool> TryAbortAsync(string id, CancellationToken cancellationToken)
     {
         foreach (var database in await DatabaseClient.ListAsync(server, cancellationToken).ConfigureAwait(false))
         {
             try
             {
                 await database.DeleteAsync(DatabaseClient.GetPath("transaction", id), cancellationToken).ConfigureAwait(false);
-                return;
+                return true;
             }
             catch (ArangoRequestException e) when (e.Response?.Status is 404 or 409)
             {
                 // It belongs to another database, or was committed meanwhile.
             }
         }
+
+        return false;
     }
 }

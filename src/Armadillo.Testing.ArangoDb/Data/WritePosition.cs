@@ -16,6 +16,12 @@ internal static class WritePosition
     /// <returns>Null when a server does not report its position.</returns>
     public static async Task<string?> ReadAsync(ArangoTopology topology, ArangoServer entryPoint, CancellationToken cancellationToken)
     {
+        // Others move it at any time, and a user cannot reach the agency.
+        if (topology.IsDeployment)
+        {
+            return null;
+        }
+
         if (topology is not ArangoCluster cluster)
         {
             return await ReadTickAsync(entryPoint, cancellationToken).ConfigureAwait(false);

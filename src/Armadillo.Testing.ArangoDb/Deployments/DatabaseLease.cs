@@ -5,8 +5,8 @@ using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.ArangoDb.Deployments;
 
-/// <summary>The database that a topology creates on a running deployment for its migrations, and drops when it ends.</summary>
-/// <param name="login">The database.</param>
+/// <summary>The database and user of a topology on a running deployment. At the end, they are dropped with those of its tests.</summary>
+/// <param name="login">The database and its user.</param>
 /// <param name="endpoint">The single server or a coordinator.</param>
 /// <param name="clients">Creates the clients.</param>
 /// <param name="getToken">Returns a token that is valid now; null without authentication.</param>
@@ -18,11 +18,13 @@ internal sealed class DatabaseLease(DatabaseLogin login, Uri endpoint, ArangoHtt
 
     public IReadOnlyDictionary<string, string> Access { get; } = new Dictionary<string, string>();
 
-    /// <summary>Creates the database.</summary>
-    /// <param name="grantee">A user of the deployment who gets access besides the one who creates it; null for none.</param>
+    public DeploymentClaims Claims { get; } = new(login.Database);
+
+    /// <summary>Creates the database, and gives the user access to it.</summary>
+    /// <param name="createsUser">Whether the user is new, and not one of the deployment.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
     /// <exception cref="SpecException">The database exists, so it belongs to others.</exception>
-    public async Task<IServerLease> AcquireAsync(string? grantee, CancellationToken cancellationToken)
+    public async Task<IServerLease> AcquireAsync(bool createsUser, CancellationToken cancellationToken)
     {
         try
         {
@@ -31,17 +33,26 @@ internal sealed class DatabaseLease(DatabaseLogin login, Uri endpoint, ArangoHtt
         }
         catch (ArangoRequestException e) when (e.Response?.Status == Conflict)
         {
-            var problem = $"The database '{login.Database}' exists, and migrations run only in a database that this library has created. "
+            var problem = $"The database '{login.Database}' exists, and tests use only a database that this library has created. "
                 + "Remove the setting Database to get a unique name.";
             throw new SpecException($"The deployment at {endpoint}", [problem], e);
         }
 
         try
         {
-            if (grantee is not null)
+            if (createsUser)
             {
-                var route = $"user/{Uri.EscapeDataString(grantee)}/database/{Uri.EscapeDataString(login.Database)}";
-                await SendAsync(HttpMethod.Put, route, new JsonObject { ["grant"] = "rw" }, cancellationToken).ConfigureAwait(false);
+                var user = new JsonObject { ["user"] = login.User, ["passwd"] = login.Password, ["active"] = true };
+                await SendAsync(HttpMethod.Post, "user", user, cancellationToken).ConfigureAwait(false);
+            }
+
+            if (login.IsRequired)
+            {
+                var route = $"user/{Uri.EscapeDataString(login.User)}/database/{Uri.EscapeDataString(login.Database)}";
+                foreach (var level in createsUser ? [route, $"{route}/*"] : new[] { route })
+                {
+                    await SendAsync(HttpMethod.Put, level, new JsonObject { ["grant"] = "rw" }, cancellationToken).ConfigureAwait(false);
+                }
             }
 
             return this;
@@ -55,10 +66,21 @@ internal sealed class DatabaseLease(DatabaseLogin login, Uri endpoint, ArangoHtt
 
     public async ValueTask DisposeAsync()
     {
+        // One by one, because dropping a database also changes its users.
+        foreach (var kind in (string[])[DeploymentClaims.Database, DeploymentClaims.User])
+        {
+            foreach (var name in Claims.List(kind))
+            {
+                await DropAsync(kind, name).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task DropAsync(string kind, string name)
+    {
         try
         {
-            await SendAsync(HttpMethod.Delete, $"database/{Uri.EscapeDataString(login.Database)}", null, CancellationToken.None)
-                .ConfigureAwait(false);
+            await SendAsync(HttpMethod.Delete, $"{kind}/{Uri.EscapeDataString(name)}", null, CancellationToken.None).ConfigureAwait(false);
         }
         catch (ArangoRequestException e) when (e.Response?.Status == NotFound)
         {
@@ -68,7 +90,8 @@ internal sealed class DatabaseLease(DatabaseLogin login, Uri endpoint, ArangoHtt
 
     private async Task SendAsync(HttpMethod method, string route, JsonNode? body, CancellationToken cancellationToken)
     {
-        var system = new TestDatabase(login with { Database = DatabaseLogin.SystemDatabase }, [endpoint], () => clients.CreateClient([]))
+        var claiming = clients with { Claims = Claims };
+        var system = new TestDatabase(login with { Database = DatabaseLogin.SystemDatabase }, [endpoint], () => claiming.CreateClient([]))
         {
             Token = getToken(),
         };

@@ -11,6 +11,9 @@ internal sealed record ArangoHttpClientFactory(bool Http2, bool UnixSockets)
     /// <summary>The kernel limits socket paths to 108 bytes, including a terminating zero.</summary>
     private const int MaxSocketPathLength = 107;
 
+    /// <summary>What the clients may change on an existing deployment; null for no limit.</summary>
+    public DeploymentClaims? Claims { get; init; }
+
     /// <summary>Path of a server's unix socket.</summary>
     /// <exception cref="SpecException">It is too long for the kernel.</exception>
     public static string GetSocketPath(InstanceDirectories directories) =>
@@ -20,7 +23,7 @@ internal sealed record ArangoHttpClientFactory(bool Http2, bool UnixSockets)
 
     /// <summary>Returns the factory for a test's database, whose requests a link must be able to disturb and to read.</summary>
     public ArangoHttpClientFactory ThroughLinkOf(Instance server) =>
-        new(Http2 && !server.HasObservedLink(), UnixSockets && server.ClientEndpoint == server.Endpoint);
+        this with { Http2 = Http2 && !server.HasObservedLink(), UnixSockets = UnixSockets && server.ClientEndpoint == server.Endpoint };
 
     /// <summary>Creates a client for the library's own work on some servers.</summary>
     public HttpClient CreateClient(IReadOnlyList<IInstanceInfo> servers) =>
@@ -42,7 +45,8 @@ internal sealed record ArangoHttpClientFactory(bool Http2, bool UnixSockets)
             handler.ConnectCallback = (context, token) => ConnectAsync(findByPort(context.DnsEndPoint.Port), context.DnsEndPoint, token);
         }
 
-        return new ContentLengthHandler(Http2 ? new Http2Handler(handler) : handler);
+        HttpMessageHandler transport = Http2 ? new Http2Handler(handler) : handler;
+        return new ContentLengthHandler(Claims is null ? transport : new ClaimsHandler(Claims, transport));
     }
 
     /// <summary>Uses TCP for an address that belongs to no server of the topology.</summary>

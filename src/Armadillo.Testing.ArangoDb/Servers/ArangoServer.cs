@@ -32,6 +32,9 @@ public sealed partial class ArangoServer : IRecordableResource
     /// <summary>Whether it belongs to a running deployment, which others may change at any time.</summary>
     internal bool IsExternal => Arangod.Address is not null;
 
+    /// <summary>What the topology has created on a running deployment; null for servers that this library has started.</summary>
+    internal DeploymentClaims? Claims => _connection.Claims;
+
     /// <summary>The name of the server, for example <c>dbserver-1</c>.</summary>
     public string Name => Instance.Name;
 

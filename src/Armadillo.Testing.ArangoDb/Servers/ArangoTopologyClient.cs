@@ -37,6 +37,8 @@ internal sealed class ArangoTopologyClient(
 
     private AuthenticationHeaderValue? Authorization => _token is { } current ? new AuthenticationHeaderValue("bearer", current) : null;
 
+    public DeploymentClaims? Claims => clients.Claims;
+
     public TimeProvider Time => time;
 
     public double TimeoutMultiplier => topology.TimeoutMultiplier;

@@ -25,7 +25,7 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
         }
 
         var isDefault = _login is { Database: DatabaseLogin.SystemDatabase, User: DatabaseLogin.RootUser } && spec.NewRootPassword is null;
-        return isDefault || IsDeployment || spec.EntryPointRole == ArangoRole.Agent ? null : new SeedStep("database and user", RunAsync);
+        return isDefault || spec.EntryPointRole == ArangoRole.Agent ? null : new SeedStep("database and user", RunAsync);
     }
 
     private async Task RunAsync(IReadOnlyList<IInstanceInfo> instances, CancellationToken cancellationToken)
@@ -139,8 +139,8 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
     /// <summary>The time limit of the start ends this wait.</summary>
     private async Task WaitForCoordinatorsAsync(List<IInstanceInfo> coordinators, CancellationToken cancellationToken)
     {
-        // With the JWT secret of a deployment, nobody knows a password.
-        if (IsDeployment && spec.JwtSecretFile is not null)
+        // With the JWT secret of a deployment, nobody may know the password of its user.
+        if (IsDeployment && spec is { JwtSecretFile: not null, HasDeploymentUser: false })
         {
             return;
         }

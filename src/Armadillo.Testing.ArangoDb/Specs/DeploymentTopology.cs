@@ -27,9 +27,9 @@ internal static class DeploymentTopology
         InstanceSpec.ForExternal(spec.GetServerName(server.Role, number), server.Role.ToRoleName(), server.Endpoint) with
         {
             Access = context => ArangoTopologyBuilder.DescribeAccess(spec, server.Role, secrets, context.Directory, server.Endpoint),
-            AcquireLease = spec.Migrations.Count > 0 && server.Role == spec.EntryPointRole && number == 1
+            AcquireLease = spec.EntryPointRole != ArangoRole.Agent && server.Role == spec.EntryPointRole && number == 1
                 ? (_, token) => new DatabaseLease(spec.Login, server.Endpoint, spec.Clients, GetCurrentToken(spec))
-                    .AcquireAsync(spec.User, token)
+                    .AcquireAsync(spec.HasDeploymentUser, token)
                 : null,
             CreateProtocol = static () => new Wire.ArangoProtocol(),
             Readiness = ServerConditions.RespondsWithRole(spec.CreateProbes(), server.Role),

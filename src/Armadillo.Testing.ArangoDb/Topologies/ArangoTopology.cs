@@ -22,7 +22,9 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         Time = time;
         spec ??= topology.Plan.Spec.Parts.Select(part => part.Source).OfType<ArangoSpec>().FirstOrDefault()
             ?? throw new ArgumentException($"Topology '{topology.Name}' was not started from an ArangoDB spec.", nameof(topology));
-        _connection = new ArangoTopologyClient(topology, spec.CreateSecrets().GetToken(topology.Workspace.Directory), spec.Clients, time);
+        var lease = GetInstances(topology, spec).Select(instance => instance.Plan.Lease).OfType<DatabaseLease>().FirstOrDefault();
+        var clients = spec.Clients with { Claims = lease?.Claims };
+        _connection = new ArangoTopologyClient(topology, spec.CreateSecrets().GetToken(topology.Workspace.Directory), clients, time);
         _session = spec.RenewToken is { } renewToken ? new UserSession(Token!, renewToken, token => _connection.Token = token, time) : null;
         Spec = spec;
         _servers = new ServerList(() => GetInstances(topology, spec), CreateServer);

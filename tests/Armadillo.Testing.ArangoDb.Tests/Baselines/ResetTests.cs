@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Baselines;
 using Armadillo.Testing.ArangoDb.Idle;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
 using Armadillo.Testing.Idle;
@@ -277,17 +278,40 @@ public sealed class ResetTests
     }
 
     [Fact]
-    public async Task An_existing_deployment_is_not_reset_and_the_output_says_so()
+    public async Task On_an_existing_deployment_what_the_tests_create_is_reset_and_removed_and_the_rest_cannot_be_changed()
     {
         await using var lab = new Lab();
-        await using var existing = await lab.Starter.StartAsync(Lab.SingleServer);
-        var address = new UriBuilder(existing.Server.Endpoint) { UserName = "root" }.Uri;
-        await using var tests = new TestSeries<OnDeployment>(() => new(address));
+        await using var existing = await lab.Starter.StartAsync(Lab.SingleServer with { Database = "theirs" });
+        await existing.Server.CreateCollectionAsync("notes");
+        var before = await new DataDump(existing.Server, new([])).ReadAsync(CancellationToken.None);
+        await using (var tests = new TestSeries<OnDeployment>(() => new(existing.Server.GetAddressWithLogin())))
+        {
+            for (var round = 0; round < 2; round++)
+            {
+                Assert.Equal("", await tests.RunAsync(async () =>
+                {
+                    var server = tests.Fixture.Server;
+                    await server.CreateCollectionAsync("notes");
+                    Assert.Equal(202, await SendAsync(HttpMethod.Post, "/_api/document/notes", "{}"));
+                    Assert.Single(await server.Database.QueryAsync("FOR n IN notes RETURN n"));
+                    const string WithUser = """{"name":"mine","users":[{"username":"ann"}]}""";
+                    Assert.Equal(201, await SendAsync(HttpMethod.Post, "/_api/database", WithUser));
+                    Assert.Equal(201, await SendAsync(HttpMethod.Post, "/_api/user", """{"user":"bob"}"""));
 
-        var output = await tests.RunAsync(() => existing.Server.CreateCollectionAsync("theirs"));
+                    Assert.Equal(403, await SendAsync(HttpMethod.Post, "/_db/theirs/_api/collection", """{"name":"notes"}"""));
+                    Assert.Equal(403, await SendAsync(HttpMethod.Delete, "/_api/database/theirs", "{}"));
+                    Assert.Equal(403, await SendAsync(HttpMethod.Patch, "/_api/user/root", """{"active":false}"""));
+                    using var application = new HttpClient { BaseAddress = server.ClientEndpoint };
+                    application.DefaultRequestHeaders.Authorization = server.Database.HttpClient.DefaultRequestHeaders.Authorization;
+                    Assert.Equal(401, (int)(await application.GetAsync(new Uri("/_api/collection", UriKind.Relative))).StatusCode);
 
-        Assert.Contains("ResetData has no effect on an existing deployment", output, StringComparison.Ordinal);
-        await Shop.SendAsync(existing, "GET /_api/collection/theirs");
+                    async Task<int> SendAsync(HttpMethod method, string path, string body) =>
+                        (await server.SendAsync(method, path, JsonNode.Parse(body))).Status;
+                }));
+            }
+        }
+
+        Assert.Equal(before, await new DataDump(existing.Server, new([])).ReadAsync(CancellationToken.None));
     }
 
     private static async Task EditOrdersAsync(ArangoTopology arango)

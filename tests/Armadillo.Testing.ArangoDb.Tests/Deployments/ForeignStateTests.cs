@@ -60,7 +60,8 @@ public sealed class ForeignStateTests(ForeignStateTests.Deployment shared) : ICl
         await (await ConnectAsync()).DisposeAsync();
 
         var databases = (await Coordinator.GetAsync("/_api/database"))["result"]!.AsArray().Select(name => $"{name}");
-        Assert.Equal(dumps.Keys.Concat(["_system", killed.Database.Name]).Order(), databases.Order());
+        string[] ofRuns = [_run.Coordinators[0].Database.Name, killed.Run.Coordinators[0].Database.Name, killed.Database.Name];
+        Assert.Equal(dumps.Keys.Concat(ofRuns).Append("_system").Order(), databases.Order());
         foreach (var (name, dump) in dumps)
         {
             Assert.Equal(dump, await DumpAsync(name));
@@ -166,7 +167,7 @@ public sealed class ForeignStateTests(ForeignStateTests.Deployment shared) : ICl
     [Fact]
     public async Task What_cannot_be_undone_skips_the_test()
     {
-        var address = new UriBuilder(Coordinator.Endpoint) { UserName = "root" }.Uri;
+        var address = Coordinator.GetAddressWithLogin();
         await using var withoutAgency = await _lab.Starter.StartAsync(new ClusterSpec { Arangod = Arangod.FromAddress(address) });
 
         await Assert.ThrowsAsync<TestSkippedException>(() => _run.Agency.ConfigureAsync(delayAddFollower: TimeSpan.FromSeconds(1)));

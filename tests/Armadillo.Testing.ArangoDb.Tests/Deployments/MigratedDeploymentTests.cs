@@ -45,7 +45,7 @@ public sealed class MigratedDeploymentTests
 
     private static SingleServerSpec CreateSpec(ArangoSingleServer deployment) => new()
     {
-        Arangod = Arangod.FromAddress(new UriBuilder(deployment.Server.Endpoint) { UserName = "root" }.Uri),
+        Arangod = Arangod.FromAddress(deployment.Server.GetAddressWithLogin()),
         Migrations = [_books],
     };
 

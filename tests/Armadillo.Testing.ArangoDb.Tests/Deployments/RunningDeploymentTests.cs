@@ -14,6 +14,8 @@ public sealed class RunningDeploymentTests(SharedCluster shared) : IClassFixture
 
     private Uri Address => shared.Cluster.Coordinators[0].Endpoint;
 
+    private Uri AddressWithLogin => shared.Cluster.Coordinators[0].GetAddressWithLogin();
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => _lab.DisposeAsync().AsTask();
@@ -47,7 +49,7 @@ public sealed class RunningDeploymentTests(SharedCluster shared) : IClassFixture
     {
         await using var run = new AssemblyRun(static _ => { });
         using var entered = run.Enter();
-        await using var deployment = new DeploymentFixture(new UriBuilder(Address) { UserName = "root" }.Uri, _lab.Root);
+        await using var deployment = new DeploymentFixture(AddressWithLogin, _lab.Root);
         await ((ITopologyFixture)deployment).StartAsync();
         var scope = await run.BeginAsync(new FakeTest("looks"), typeof(object), [deployment], []);
         var other = shared.Cluster.Coordinators[0];
@@ -61,7 +63,7 @@ public sealed class RunningDeploymentTests(SharedCluster shared) : IClassFixture
     [Fact]
     public async Task With_a_user_only_the_coordinators_are_available()
     {
-        var address = new UriBuilder(Address) { UserName = "root" }.Uri;
+        var address = AddressWithLogin;
         await using var cluster = await _lab.Starter.StartAsync(new ClusterSpec { Arangod = Arangod.FromAddress(address) });
 
         Assert.Single(cluster.Servers);
@@ -76,7 +78,7 @@ public sealed class RunningDeploymentTests(SharedCluster shared) : IClassFixture
     {
         await using var server = await _lab.Starter.StartAsync(Lab.SingleServer with { Options = StartupOptions.None.With("server.session-timeout", "6") });
         await using var deployment = await _lab.Starter.StartAsync(
-            new SingleServerSpec { Arangod = Arangod.FromAddress(new UriBuilder(server.Server.Endpoint) { UserName = "root" }.Uri) });
+            new SingleServerSpec { Arangod = Arangod.FromAddress(server.Server.GetAddressWithLogin()) });
         using var old = new HttpClient { BaseAddress = server.Server.Endpoint, DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("bearer", deployment.Token) } };
 
         while (await GetStatusAsync(old) == HttpStatusCode.OK)
@@ -98,7 +100,8 @@ public sealed class RunningDeploymentTests(SharedCluster shared) : IClassFixture
     {
         var wrong = await Assert.ThrowsAsync<SpecException>(() => StartAsync(new UriBuilder(Address) { UserName = "root", Password = "s3cret" }.Uri));
         var missing = await Assert.ThrowsAsync<SpecException>(() => StartAsync(new Uri("http://root:s3cret@127.0.0.1:1")));
-        var other = await Assert.ThrowsAsync<SpecException>(() => _lab.Starter.StartAsync(new SingleServerSpec { Arangod = Arangod.FromAddress(Address) }));
+        var other = await Assert.ThrowsAsync<SpecException>(
+            () => _lab.Starter.StartAsync(new SingleServerSpec { Arangod = Arangod.FromAddress(AddressWithLogin) }));
 
         Assert.Contains("/_open/auth: status 401", wrong.Message, StringComparison.Ordinal);
         Assert.Contains($"The deployment at {Address}", wrong.Message, StringComparison.Ordinal);

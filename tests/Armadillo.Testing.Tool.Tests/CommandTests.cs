@@ -160,7 +160,7 @@ public sealed partial class CommandTests : IAsyncLifetime
     /// <summary>The tests of the installed package cover the kits whose servers take seconds to start.</summary>
     [Theory]
     [InlineData("redis", @"connectionString 127\.0\.0\.1:\d+,defaultDatabase=0")]
-    [InlineData("single", @"user +root\s+password +\(empty\)", "--server", "emulator")]
+    [InlineData("single", @"user +root\s+password +[0-9a-f]{32}", "--server", "emulator")]
     [InlineData("agency", @"tokenFile +/.+/superuser\.jwt", "--server", "emulator")]
     [Needs("redis-server")]
     public async Task A_kit_says_how_to_connect(string word, string expected, params string[] options)

@@ -21,6 +21,7 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
     /// <summary>arangod signs with the first file of the folder by name.</summary>
     private const string ActiveFileName = "1-active";
     private const string PassiveFileName = "2-passive";
+    private const string PasswordFile = "password";
 
     /// <summary>The token of a running deployment; null for servers that this library starts.</summary>
     public string? DeploymentToken { get; init; }
@@ -44,6 +45,10 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
 
     /// <summary>The file with the key for encryption at rest.</summary>
     public string GetEncryptionKeyPath(string topologyDirectory) => GetPath(topologyDirectory, "encryption-key");
+
+    /// <summary>Returns the password of a user whose spec sets none; empty without authentication.</summary>
+    public string GetRandomPassword(string topologyDirectory) =>
+        isEnabled ? File.ReadAllText(GetPath(topologyDirectory, PasswordFile)) : "";
 
     /// <summary>The startup option that names the secret.</summary>
     public (string Name, string Value) GetStartupOption(string topologyDirectory) =>
@@ -83,6 +88,8 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
         return JWT.Encode(claims, Encoding.UTF8.GetBytes(secret), JwsAlgorithm.HS256, new Dictionary<string, object> { ["typ"] = "JWT" });
     }
 
+    public static string CreatePassword() => RandomNumberGenerator.GetHexString(32, lowercase: true);
+
     /// <summary>Returns the superuser token of one topology; null without authentication. Random secrets differ between topologies.</summary>
     public string? GetToken(string topologyDirectory) =>
         DeploymentToken ?? (isEnabled
@@ -92,7 +99,7 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
     /// <inheritdoc cref="GetToken(string)"/>
     public string? GetToken(ConditionContext context) => GetToken(Path.GetDirectoryName(context.Instances[0].Directories.Root)!);
 
-    /// <summary>Checks the user's secret, or creates a random one.</summary>
+    /// <summary>Creates the random password. Checks the user's secret, or creates a random one.</summary>
     public async Task PrepareAsync(string topologyDirectory, CancellationToken cancellationToken)
     {
         if (HasEncryptionKey)
@@ -106,6 +113,7 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
             return;
         }
 
+        await SecretFile.WriteAsync(GetPath(topologyDirectory, PasswordFile), CreatePassword(), cancellationToken).ConfigureAwait(false);
         if (secretFile is not null)
         {
             // A token signed with the user's own secret is not written: a kept directory must not contain it.

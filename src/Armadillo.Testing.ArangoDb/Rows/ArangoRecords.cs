@@ -28,7 +28,7 @@ internal sealed class ArangoRecords(ArangoTopology topology, ArangoServer server
     /// <summary>ArangoDB's tools replace <c>@NAME@</c> in the value of an option with that environment variable.</summary>
     public override ConnectCommand GetConnectCommand()
     {
-        var login = topology.Spec.Login;
+        var login = topology.Spec.GetLogin(topology.Topology.Workspace.Directory);
         var password = isolated?.Password ?? login.Password;
         string[] arguments =
         [

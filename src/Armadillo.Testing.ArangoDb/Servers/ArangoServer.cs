@@ -50,7 +50,7 @@ public sealed partial class ArangoServer : IRecordableResource
     /// <summary>The name of the user: <c>root</c>, unless the spec names another one.</summary>
     public string User => _login.User;
 
-    /// <summary>The password of <see cref="User"/>: empty, as in a new installation, unless the spec sets one.</summary>
+    /// <summary>The password of <see cref="User"/>: a random one, unless the spec sets one.</summary>
     public string Password => _login.Password;
 
     /// <summary>

@@ -97,7 +97,7 @@ internal static class ArangoTopologyBuilder
     public static IEnumerable<KeyValuePair<string, string>> DescribeAccess(
         ArangoSpec spec, ArangoRole role, TopologySecrets secrets, string topologyDirectory, Uri endpoint) => role switch
         {
-            ArangoRole.SingleServer or ArangoRole.Coordinator when spec.Login is var login =>
+            ArangoRole.SingleServer or ArangoRole.Coordinator when spec.GetLogin(topologyDirectory) is var login =>
             [
                 new("connectionString", login.GetConnectionString(endpoint)),
                 new("database", login.Database),

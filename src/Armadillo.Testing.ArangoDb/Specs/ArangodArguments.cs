@@ -85,7 +85,6 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
             .With("temp.intermediate-results-path", Path.Combine(self.Directories.Root, "temp-rocksdb-dir"))
             .With("log.output", "-")
             .With("log.color", "false")
-            .With("http.trusted-origin", "all")
             .With("server.authentication", spec.Authentication ? "true" : "false")
             .With("server.options-api", "admin");
     }

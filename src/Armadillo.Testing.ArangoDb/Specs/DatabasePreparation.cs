@@ -12,8 +12,6 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
 {
     private const int Conflict = 409;
 
-    private readonly DatabaseLogin _login = spec.Login;
-
     private bool IsDeployment => spec.Arangod!.Address is not null;
 
     /// <summary>Returns the seed step; null when the servers are as the spec wants them from their start.</summary>
@@ -24,26 +22,30 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
             return new SeedStep("migrations", RunAsync);
         }
 
-        var isDefault = _login is { Database: DatabaseLogin.SystemDatabase, User: DatabaseLogin.RootUser } && spec.NewRootPassword is null;
+        var isDefault = spec is
+        {
+            Database: null or DatabaseLogin.SystemDatabase, User: null or DatabaseLogin.RootUser, ChangesRootPassword: false,
+        };
         return isDefault || spec.EntryPointRole == ArangoRole.Agent ? null : new SeedStep("database and user", RunAsync);
     }
 
     private async Task RunAsync(IReadOnlyList<IInstanceInfo> instances, CancellationToken cancellationToken)
     {
         var entryPoints = instances.Where(instance => instance.Role == spec.EntryPointRole.ToRoleName()).ToList();
+        var directory = Path.GetDirectoryName(instances[0].Directories.Root)!;
+        var (login, token) = (spec.GetLogin(directory), secrets.GetToken(directory));
         var isCluster = spec.EntryPointRole == ArangoRole.Coordinator;
         var dbServerCount = instances.Count(instance => instance.Role == ArangoRole.DbServer.ToRoleName());
 
         // Coordinators share their data, and single servers do not.
         foreach (var server in isCluster ? entryPoints.Take(1) : entryPoints)
         {
-            var token = secrets.GetToken(Path.GetDirectoryName(server.Directories.Root)!);
             if (!IsDeployment)
             {
-                await CreateDatabaseAndUserAsync(server, token, cancellationToken).ConfigureAwait(false);
+                await CreateDatabaseAndUserAsync(server, login, token, cancellationToken).ConfigureAwait(false);
             }
 
-            var database = new TestDatabase(_login, server, spec.Clients) { Token = token };
+            var database = new TestDatabase(login, server, spec.Clients) { Token = token };
             var target = new MigrationTarget(database)
             {
                 IsCluster = isCluster,
@@ -63,7 +65,7 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
 
         if (isCluster && entryPoints.Count > 1)
         {
-            await WaitForCoordinatorsAsync(entryPoints, cancellationToken).ConfigureAwait(false);
+            await WaitForCoordinatorsAsync(entryPoints, login, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -76,25 +78,30 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
     }
 
     /// <summary>Uses HTTP, because startup options would show a password in the command line and ignore a template's users.</summary>
-    private async Task CreateDatabaseAndUserAsync(IInstanceInfo server, string? token, CancellationToken cancellationToken)
+    private async Task CreateDatabaseAndUserAsync(
+        IInstanceInfo server, DatabaseLogin login, string? token, CancellationToken cancellationToken)
     {
-        var system = new TestDatabase(_login with { Database = DatabaseLogin.SystemDatabase }, server, spec.Clients) { Token = token };
+        var system = new TestDatabase(login with { Database = DatabaseLogin.SystemDatabase }, server, spec.Clients) { Token = token };
         try
         {
-            if (spec.NewRootPassword is { } rootPassword)
+            if (spec.ChangesRootPassword)
             {
+                // Beside another user, nobody needs to know it.
+                var rootPassword = login.User == DatabaseLogin.RootUser
+                    ? login.Password
+                    : spec.ChosenRootPassword ?? TopologySecrets.CreatePassword();
                 await SetPasswordAsync(system, DatabaseLogin.RootUser, rootPassword, cancellationToken).ConfigureAwait(false);
             }
 
-            if (_login.Database != DatabaseLogin.SystemDatabase)
+            if (login.Database != DatabaseLogin.SystemDatabase)
             {
-                await TryCreateAsync(system, "database", new JsonObject { ["name"] = _login.Database }, cancellationToken)
+                await TryCreateAsync(system, "database", new JsonObject { ["name"] = login.Database }, cancellationToken)
                     .ConfigureAwait(false);
             }
 
-            if (_login.User != DatabaseLogin.RootUser)
+            if (login.User != DatabaseLogin.RootUser)
             {
-                await CreateUserAsync(system, cancellationToken).ConfigureAwait(false);
+                await CreateUserAsync(system, login, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -103,15 +110,15 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
         }
     }
 
-    private async Task CreateUserAsync(TestDatabase system, CancellationToken cancellationToken)
+    private static async Task CreateUserAsync(TestDatabase system, DatabaseLogin login, CancellationToken cancellationToken)
     {
-        var user = new JsonObject { ["user"] = _login.User, ["passwd"] = _login.Password, ["active"] = true };
+        var user = new JsonObject { ["user"] = login.User, ["passwd"] = login.Password, ["active"] = true };
         if (!await TryCreateAsync(system, "user", user, cancellationToken).ConfigureAwait(false))
         {
-            await SetPasswordAsync(system, _login.User, _login.Password, cancellationToken).ConfigureAwait(false);
+            await SetPasswordAsync(system, login.User, login.Password, cancellationToken).ConfigureAwait(false);
         }
 
-        var database = $"user/{Uri.EscapeDataString(_login.User)}/database/{Uri.EscapeDataString(_login.Database)}";
+        var database = $"user/{Uri.EscapeDataString(login.User)}/database/{Uri.EscapeDataString(login.Database)}";
         foreach (var route in (string[])[database, $"{database}/*"])
         {
             await system.Requests.SendOrThrowAsync(HttpMethod.Put, route, new JsonObject { ["grant"] = "rw" }, cancellationToken)
@@ -137,7 +144,7 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
     }
 
     /// <summary>The time limit of the start ends this wait.</summary>
-    private async Task WaitForCoordinatorsAsync(List<IInstanceInfo> coordinators, CancellationToken cancellationToken)
+    private async Task WaitForCoordinatorsAsync(List<IInstanceInfo> coordinators, DatabaseLogin login, CancellationToken cancellationToken)
     {
         // With the JWT secret of a deployment, nobody may know the password of its user.
         if (IsDeployment && spec is { JwtSecretFile: not null, HasDeploymentUser: false })
@@ -147,7 +154,7 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
 
         await RetryPipelines.CreateRetryUntil<string?>(static lag => lag is null, TimeProvider.System)
             .ExecuteAsync(
-                token => new ValueTask<string?>(CoordinatorCatchUp.FindLagAsync(_login, coordinators, spec.Clients, token)),
+                token => new ValueTask<string?>(CoordinatorCatchUp.FindLagAsync(login, coordinators, spec.Clients, token)),
                 cancellationToken)
             .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();

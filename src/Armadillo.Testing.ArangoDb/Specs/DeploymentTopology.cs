@@ -28,7 +28,7 @@ internal static class DeploymentTopology
         {
             Access = context => ArangoTopologyBuilder.DescribeAccess(spec, server.Role, secrets, context.Directory, server.Endpoint),
             AcquireLease = spec.EntryPointRole != ArangoRole.Agent && server.Role == spec.EntryPointRole && number == 1
-                ? (_, token) => new DatabaseLease(spec.Login, server.Endpoint, spec.Clients, GetCurrentToken(spec))
+                ? (plan, token) => new DatabaseLease(spec.GetLogin(plan.Directory), server.Endpoint, spec.Clients, GetCurrentToken(spec))
                     .AcquireAsync(spec.HasDeploymentUser, token)
                 : null,
             CreateProtocol = static () => new Wire.ArangoProtocol(),

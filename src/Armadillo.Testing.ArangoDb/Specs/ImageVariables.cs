@@ -14,7 +14,6 @@ internal static class ImageVariables
     private static readonly Dictionary<string, string> _replacements = new(StringComparer.Ordinal)
     {
         ["ARANGO_ROOT_PASSWORD_FILE"] = nameof(ArangoSpec.Password),
-        ["ARANGO_RANDOM_ROOT_PASSWORD"] = nameof(ArangoSpec.Password),
         ["ARANGO_ENCRYPTION_KEYFILE"] = nameof(ArangoSpec.EncryptionKeyFile),
         [NoAuthentication] = $"{nameof(ArangoSpec.Authentication)} = false",
     };

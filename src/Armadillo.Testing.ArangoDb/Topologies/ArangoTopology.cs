@@ -35,7 +35,7 @@ public abstract partial class ArangoTopology : IAsyncDisposable
 
         ArangoServer CreateServer(Instance instance)
         {
-            var server = new ArangoServer(instance, _connection, spec.Arangod!, spec.Login);
+            var server = new ArangoServer(instance, _connection, spec.Arangod!, spec.GetLogin(topology.Workspace.Directory));
             instance.FailurePoints.UseServer(new ServerFailurePoints(server, () => TopologyFailurePoints!));
             return server;
         }

@@ -49,10 +49,27 @@ public sealed class LoginTests
         Assert.Equal(HttpStatusCode.Unauthorized, await ListCollectionsAsync(settings));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("clerk")]
+    public async Task By_default_no_user_has_an_empty_password(string? user)
+    {
+        await using var lab = new Lab();
+        await using var single = await lab.Starter.StartAsync(Lab.SingleServer with { User = user });
+
+        var settings = Parse(single.Server.ConnectionString);
+
+        Assert.Equal(HttpStatusCode.OK, await ListCollectionsAsync(settings));
+        settings["Password"] = "";
+        Assert.Equal(HttpStatusCode.Unauthorized, await ListCollectionsAsync(settings));
+        settings["User"] = "root";
+        Assert.Equal(HttpStatusCode.Unauthorized, await ListCollectionsAsync(settings));
+    }
+
     [Fact]
     public async Task The_variables_of_the_image_turn_authentication_off_or_get_a_warning()
     {
-        var variables = new Dictionary<string, string> { ["ARANGO_NO_AUTH"] = "1", ["ARANGO_RANDOM_ROOT_PASSWORD"] = "1" };
+        var variables = new Dictionary<string, string> { ["ARANGO_NO_AUTH"] = "1", ["ARANGO_ROOT_PASSWORD_FILE"] = "secret" };
         await using var lab = new Lab();
         await using var single = await lab.Starter.StartAsync(Lab.SingleServer with { Environment = variables });
 
@@ -61,7 +78,7 @@ public sealed class LoginTests
         Assert.False(settings.ContainsKey("User"));
         Assert.Equal(HttpStatusCode.OK, await ListCollectionsAsync(settings));
         var warning = Assert.Single(single.Topology.Events.Events.OfType<Note>(), note => note.IsWarning);
-        Assert.StartsWith("ARANGO_RANDOM_ROOT_PASSWORD has no effect", warning.Text, StringComparison.Ordinal);
+        Assert.StartsWith("ARANGO_ROOT_PASSWORD_FILE has no effect", warning.Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -28,7 +28,6 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
             --configuration=none
             --database.directory=<dir>/single-1/data
             --emulator.failure-tests=true
-            --http.trusted-origin=all
             --javascript.app-path=<dir>/single-1/apps
             --javascript.copy-installation=false
             --javascript.startup-directory=<js>
@@ -65,7 +64,6 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
             --agency.wait-for-sync=false
             --configuration=none
             --database.directory=<dir>/agent-2/data
-            --http.trusted-origin=all
             --log.color=false
             --log.level=agency=info
             --log.output=-
@@ -92,7 +90,6 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
             --cluster.my-role=PRIMARY
             --configuration=none
             --database.directory=<dir>/dbserver-2/data
-            --http.trusted-origin=all
             --log.color=false
             --log.output=-
             --server.authentication=true
@@ -120,7 +117,6 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
             --configuration=none
             --database.directory=<dir>/coordinator-1/data
             --foxx.force-update-on-startup=true
-            --http.trusted-origin=all
             --javascript.app-path=<dir>/coordinator-1/apps
             --javascript.copy-installation=false
             --javascript.startup-directory=<js>

@@ -15,12 +15,12 @@ public sealed class OptionPrecedenceTests : IAsyncLifetime
     {
         using var plan = await _lab.PlanAsync(Lab.Cluster with
         {
-            Options = StartupOptions.None.With("http.trusted-origin", "none").With("log.level", "info").With("agency.size", "5"),
+            Options = StartupOptions.None.With("log.color", "true").With("log.level", "info").With("agency.size", "5"),
             AgentOptions = StartupOptions.None.With("log.level", "trace", "agency=debug"),
             CoordinatorOptions = StartupOptions.None.With("--cluster.default-replication-factor", "1"),
         });
 
-        Assert.All(plan.Instances, i => Assert.Equal(["--http.trusted-origin=none"], GetArguments(i, "http.trusted-origin")));
+        Assert.All(plan.Instances, i => Assert.Equal(["--log.color=true"], GetArguments(i, "log.color")));
         Assert.All(plan.Instances.Where(i => i.Spec.Role != "agent"), i => Assert.Equal(["--log.level=info"], GetArguments(i, "log.level")));
         Assert.All(plan.Instances.Where(i => i.Spec.Role == "agent"), i => Assert.Equal(["--log.level=trace", "--log.level=agency=debug"], GetArguments(i, "log.level")));
         Assert.Equal(["--agency.size=5"], GetArguments(plan.Instances[0], "agency.size"));

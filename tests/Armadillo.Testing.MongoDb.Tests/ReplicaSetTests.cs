@@ -50,7 +50,8 @@ public sealed class ReplicaSetTests(MongoDbServer mongo, Topology topology, IFau
             "the old primary has the order", token => Connect(old).CountDocumentsAsync(new BsonDocument(), null, token), n => n == 1);
 
         static IMongoCollection<BsonDocument> Connect(Instance member) =>
-            new MongoClient($"mongodb://{member.Address}/?directConnection=true&readPreference=primaryPreferred")
+            new MongoClient(
+                    $"mongodb://root:{member.Access["password"]}@{member.Address}/?directConnection=true&readPreference=primaryPreferred")
                 .GetDatabase("test").GetCollection<BsonDocument>("orders");
     }
 

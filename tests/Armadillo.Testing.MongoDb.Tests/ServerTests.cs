@@ -28,6 +28,44 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
 
     [Fact]
     [Needs("mongod")]
+    public async Task A_client_needs_the_random_password()
+    {
+        using var stranger = new MongoClient($"mongodb://{mongo.Instance.Address}/?directConnection=true");
+        var orders = stranger.GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
+
+        var refusal = await Assert.ThrowsAsync<MongoCommandException>(() => orders.InsertOneAsync(new("n", 1)));
+
+        Assert.Equal("Unauthorized", refusal.CodeName);
+    }
+
+    [Theory]
+    [Slow]
+    [Needs("mongod")]
+    [InlineData("p@ss/wörd?")]
+    [InlineData(null)]
+    public async Task The_spec_chooses_the_password_or_turns_the_login_off(string? password)
+    {
+        await using var other = new MongoDbFixture { InitialSpec = new() { Password = password, Authentication = password is not null } };
+        await other.StartAsync();
+        using var client = new MongoClient(other.ConnectionString);
+
+        await client.GetDatabase("test").GetCollection<BsonDocument>("orders").InsertOneAsync(new("n", 1));
+
+        Assert.Equal(password, MongoUrl.Create(other.ConnectionString).Password);
+    }
+
+    [Fact]
+    [Needs("mongod")]
+    public async Task A_failure_point_can_refuse_logins_and_still_be_cleared()
+    {
+        await using var point = await mongo.FailCommandAsync(CommandFailure.Error(18, "saslStart", "saslContinue"));
+        using var client = new MongoClient($"{database.ConnectionString}&appName=refused");
+
+        await Assert.ThrowsAsync<MongoAuthenticationException>(() => client.ListDatabaseNamesAsync());
+    }
+
+    [Fact]
+    [Needs("mongod")]
     public async Task A_failure_point_has_modes_data_and_a_count_of_its_own()
     {
         await using (var point = await mongo.FailCommandAsync(CommandFailure.Error(11000, "insert").Times(2)))

@@ -14,7 +14,7 @@ public sealed class MongoDbTests(Mongo mongo)
     public async Task The_reader_finds_the_effects_in_any_slicing()
     {
         using var transcript = new Transcript(mongo["db"]);
-        using var client = new MongoClient($"mongodb://127.0.0.1:{transcript.Port}/?directConnection=true");
+        using var client = new MongoClient(transcript.ConnectionString);
         var accounts = GetAccounts(client);
         await accounts.InsertOneAsync(new() { { "_id", 1 }, { "note", new string('x', 100_000) } });
         await accounts.UpdateOneAsync("{ _id: 9 }", "{ $set: { balance: 1 } }");
@@ -56,7 +56,7 @@ public sealed class MongoDbTests(Mongo mongo)
     public async Task A_command_has_its_collection_conditions_and_values()
     {
         using var transcript = new Transcript(mongo["db"]);
-        using var client = new MongoClient($"mongodb://127.0.0.1:{transcript.Port}/?directConnection=true");
+        using var client = new MongoClient(transcript.ConnectionString);
         var accounts = GetAccounts(client);
         var wide = new BsonDocument { { "note", new string('x', 3000) }, { "n", 5L } };
 
@@ -87,7 +87,7 @@ public sealed class MongoDbTests(Mongo mongo)
     public async Task A_command_that_changes_the_schema_is_an_effect_without_rows()
     {
         using var transcript = new Transcript(mongo["db"]);
-        using var client = new MongoClient($"mongodb://127.0.0.1:{transcript.Port}/?directConnection=true");
+        using var client = new MongoClient(transcript.ConnectionString);
         var accounts = GetAccounts(client);
         await accounts.InsertOneAsync(new("_id", 1));
         await accounts.Indexes.CreateOneAsync(new CreateIndexModel<BsonDocument>("{ name: 1 }"));
@@ -112,7 +112,7 @@ public sealed class MongoDbTests(Mongo mongo)
     public async Task A_command_that_creates_nothing_is_no_effect()
     {
         using var transcript = new Transcript(mongo["db"]);
-        using var client = new MongoClient($"mongodb://127.0.0.1:{transcript.Port}/?directConnection=true");
+        using var client = new MongoClient(transcript.ConnectionString);
         var accounts = GetAccounts(client);
         foreach (var keys in new[] { "{ _id: 1 }", "{ name: 1 }", "{ name: 1 }" })
         {

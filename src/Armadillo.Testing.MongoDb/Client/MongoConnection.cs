@@ -25,7 +25,31 @@ internal sealed class MongoConnection(TcpClient client, string name) : IDisposab
 
     public string Name => name;
 
+    /// <summary>Connects and logs in.</summary>
     public static async Task<MongoConnection> OpenAsync(IInstanceInfo member, CancellationToken cancellationToken)
+    {
+        var connection = await ConnectAsync(member, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await MemberLogin.RunAsync(connection, member, cancellationToken).ConfigureAwait(false);
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Runs a command that the server allows without a login, and so also while a failure point refuses logins.</summary>
+    public static async Task<BsonDocument> RunWithoutLoginAsync(
+        IInstanceInfo member, BsonDocument command, CancellationToken cancellationToken)
+    {
+        using var connection = await ConnectAsync(member, cancellationToken).ConfigureAwait(false);
+        return await connection.RunAsync(Admin, command, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<MongoConnection> ConnectAsync(IInstanceInfo member, CancellationToken cancellationToken)
     {
         var client = new TcpClient { NoDelay = true };
         try

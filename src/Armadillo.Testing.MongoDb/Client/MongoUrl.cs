@@ -3,9 +3,18 @@ namespace Armadillo.Testing.MongoDb.Protocol;
 /// <summary>Writes connection strings.</summary>
 internal static class MongoUrl
 {
-    public static string Format(IReadOnlyList<string> addresses, string database) =>
-        $"mongodb://{string.Join(',', addresses)}/{Uri.EscapeDataString(database)}?"
-        + (addresses.Count == 1 ? "directConnection=true" : $"replicaSet={ReplicaSet.Name}");
+    public const string User = "root";
+
+    /// <param name="addresses">The members.</param>
+    /// <param name="database">The default database of clients.</param>
+    /// <param name="password">The password of <see cref="User"/>; null without authentication.</param>
+    public static string Format(IReadOnlyList<string> addresses, string database, string? password)
+    {
+        var login = password is null ? "" : $"{User}:{Uri.EscapeDataString(password)}@";
+        var topology = addresses.Count == 1 ? "directConnection=true" : $"replicaSet={ReplicaSet.Name}";
+        var source = password is null ? "" : $"&authSource={MongoConnection.Admin}";
+        return $"mongodb://{login}{string.Join(',', addresses)}/{Uri.EscapeDataString(database)}?{topology}{source}";
+    }
 
     public static string WithDatabase(string url, string database) =>
         $"{url[..url.LastIndexOf('/')]}/{Uri.EscapeDataString(database)}{url[url.LastIndexOf('?')..]}";

@@ -27,6 +27,15 @@ internal static class ReplicaSet
         "one member is the primary and the others are secondaries",
         async (_, token) => Judge(members, await ReadRolesAsync(members, token).ConfigureAwait(false)));
 
+    /// <summary>Returns the primary of a set that has just been formed.</summary>
+    public static async Task<IInstanceInfo> FindPrimaryAsync(IReadOnlyList<IInstanceInfo> members, CancellationToken cancellationToken)
+    {
+        var roles = await ReadRolesAsync(members, cancellationToken).ConfigureAwait(false);
+        return Array.IndexOf(roles, Primary) is >= 0 and var index
+            ? members[index]
+            : throw new InvalidOperationException($"The replica set has no primary ({Judge(members, roles).Detail}).");
+    }
+
     private static async ValueTask<(bool IsMet, string Detail)> FormAsync(
         IReadOnlyList<IInstanceInfo> members, CancellationToken cancellationToken)
     {
@@ -71,7 +80,7 @@ internal static class ReplicaSet
     {
         try
         {
-            var hello = await MongoConnection.RunAsync(member, new("hello", 1), cancellationToken).ConfigureAwait(false);
+            var hello = await MongoConnection.RunWithoutLoginAsync(member, new("hello", 1), cancellationToken).ConfigureAwait(false);
             return hello["isWritablePrimary"].ToBoolean() ? Primary
                 : hello.GetValue("secondary", false).ToBoolean() ? Secondary
                 : hello.Contains("setName") ? "recovering"

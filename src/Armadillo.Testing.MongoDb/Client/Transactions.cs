@@ -36,7 +36,9 @@ internal static class Transactions
     {
         if (sessions.Count > 0)
         {
-            var ids = new BsonArray(sessions.Select(session => new BsonDocument("id", session["id"])).Distinct());
+            // Without the digest of its user, a session would be taken for one of the kit.
+            var ids = new BsonArray(
+                sessions.Select(session => new BsonDocument { { "id", session["id"] }, { "uid", session["uid"] } }).Distinct());
             await primary.RunAsync(MongoConnection.Admin, new("killSessions", ids), cancellationToken).ConfigureAwait(false);
         }
 
@@ -49,7 +51,7 @@ internal static class Transactions
             { aggregate: 1, cursor: {}, pipeline: [
               { $currentOp: { allUsers: true, idleSessions: true } },
               { $match: { 'transaction.parameters.autocommit': false } },
-              { $project: { _id: 0, id: '$lsid.id', number: '$transaction.parameters.txnNumber' } }] }
+              { $project: { _id: 0, id: '$lsid.id', uid: '$lsid.uid', number: '$transaction.parameters.txnNumber' } }] }
             """);
         return [.. await primary.ReadAsync(MongoConnection.Admin, command, cancellationToken).ConfigureAwait(false)];
     }

@@ -21,7 +21,7 @@ internal sealed class MemberFailurePoints(IInstanceInfo member) : IServerFailure
     }
 
     public Task ClearAsync(string name, CancellationToken cancellationToken) =>
-        MongoConnection.RunAsync(member, new() { { "configureFailPoint", name }, { "mode", "off" } }, cancellationToken);
+        MongoConnection.RunWithoutLoginAsync(member, new() { { "configureFailPoint", name }, { "mode", "off" } }, cancellationToken);
 
     public async Task<int?> CountHitsAsync(string name, CancellationToken cancellationToken)
     {

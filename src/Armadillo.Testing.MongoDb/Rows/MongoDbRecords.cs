@@ -18,7 +18,14 @@ internal sealed class MongoDbRecords(MongoDbServer server, TestMongoDb? isolated
 
     public override bool StartsEmpty => true;
 
-    public override ConnectCommand GetConnectCommand() => new("mongosh", [isolated?.ConnectionString ?? server.ConnectionString]);
+    /// <summary>The shell has no environment variable for a password, but its scripts can read any.</summary>
+    public override ConnectCommand GetConnectCommand()
+    {
+        var url = isolated?.ConnectionString ?? server.ConnectionString;
+        return server.Instance.Access.ContainsKey("password")
+            ? new("mongosh", ["--nodb", "--shell", "--eval", "db = connect(process.env.MONGODB_URL)"]) { Password = ("MONGODB_URL", url) }
+            : new("mongosh", [url]);
+    }
 
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {

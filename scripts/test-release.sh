@@ -53,7 +53,7 @@ use_packages() {
     sed -i -E "s|<ProjectReference Include=\"[^\"]*/src/[^/\"]+/([^/\"]+)\.csproj\"|<PackageReference Include=\"\1\" $exact|" {} +
 }
 
-# The projects move to .NET 11. Three examples prepare their servers with a name that CHANGELOG.md tells users to replace.
+# The steps of CHANGELOG.md that the examples and samples need.
 apply_upgrade_steps() {
   local file
   cp "$checkout/global.json" .
@@ -61,6 +61,10 @@ apply_upgrade_steps() {
   for file in $(grep -rlE '\bMigration[.]From' --include='*.cs' tests); do
     sed -i -E 's/\bMigration[.]From/SqlMigration.From/g' "$file"
     echo "Replaced Migration with SqlMigration in $file."
+  done
+  for file in $(grep -rlF '{cache:address}' --include='*.cs' samples tests); do
+    sed -i 's/{cache:address}/{cache:connectionString}/g' "$file"
+    echo "Passed the connection string of Redis in $file."
   done
 }
 

@@ -26,7 +26,7 @@ internal static class ForeignServerHook
 
     private static void Check(ProcessRule[] rules, HostAndPort? address)
     {
-        if (address is { } used && Array.Find(rules, rule => rule.Matches(used)) is { IsRefusal: true } rule)
+        if (address is { } used && Array.Find(rules, rule => rule.Matches(used)) is { IsRefusal: true } rule && !used.IsClosed())
         {
             Console.Error.WriteLine($"FATAL: {rule.Refusal.Replace(ProcessRule.UsedAddress, $"{used}", StringComparison.Ordinal)}");
             Environment.Exit(ConfigurationError);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.ForeignServers;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Tests.Baselines;
 using Armadillo.Testing.WebProgram;
@@ -11,15 +12,16 @@ namespace Armadillo.Testing.Kits.Tests;
 /// <summary>Each test has a product of its own, whose default port is that of a listener which stands for the developer's server.</summary>
 public sealed class ForeignServerGuardTests : IDisposable
 {
-    /// <summary>The value of <c>Reports:Till</c> in the settings of the application. Nothing listens there.</summary>
-    private const int ConfiguredPort = 1;
-
     private readonly TcpListener _development = new(IPAddress.Loopback, 0);
     private readonly ConcurrentQueue<string> _console = [];
 
-    public ForeignServerGuardTests() => _development.Start();
+    public ForeignServerGuardTests()
+    {
+        _development.Start();
+        Port = ((IPEndPoint)_development.LocalEndpoint).Port;
+    }
 
-    private int Port => ((IPEndPoint)_development.LocalEndpoint).Port;
+    private int Port { get; set; }
 
     public void Dispose() => _development.Dispose();
 
@@ -31,10 +33,10 @@ public sealed class ForeignServerGuardTests : IDisposable
         {
             await RunRefusedAsync(tests, () => Task.Run(() => new TcpClient("127.0.0.1", Port).Dispose()));
             await RunRefusedAsync(tests, ConnectAsync);
-            await RunRefusedAsync(tests, () =>
+            await tests.RunAsync(() =>
             {
                 using var separate = ExecutionContext.SuppressFlow();
-                return Task.Run(ConnectAsync);
+                return Task.Run(() => Assert.ThrowsAnyAsync<SocketException>(ConnectAsync));
             });
             await tests.RunAsync(() => tests.Fixture["web"].HttpClient.GetStringAsync("/setting/Greeting"));
             Assert.False(_development.Pending());
@@ -52,7 +54,24 @@ public sealed class ForeignServerGuardTests : IDisposable
         {
             await ConnectAsync();
             Assert.Equal("Success", await ConnectApplicationAsync(tests.Fixture, Port));
-            Assert.Equal("ConnectionRefused", await ConnectApplicationAsync(tests.Fixture, ConfiguredPort));
+            Assert.DoesNotContain(ReadRules(tests.Fixture), rule => rule.IsRefusal && rule.Address.Host != ProcessRule.AnyHost);
+        });
+
+        Assert.Empty(_console);
+    }
+
+    [Fact]
+    public async Task A_default_port_without_a_server_fails_no_test_and_ends_no_application()
+    {
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        Port = ((IPEndPoint)closed.LocalEndPoint!).Port;
+        await using var tests = Run();
+
+        await tests.RunAsync(async () =>
+        {
+            await Assert.ThrowsAnyAsync<SocketException>(ConnectAsync);
+            Assert.Equal("ConnectionRefused", await ConnectApplicationAsync(tests.Fixture, Port));
         });
 
         Assert.Empty(_console);
@@ -72,24 +91,25 @@ public sealed class ForeignServerGuardTests : IDisposable
         });
     }
 
-    [Theory]
-    [InlineData(false, "Give the code that connects")]
-    [InlineData(true, "set Environment[\"Reports__Till\"] of web")]
-    public async Task The_process_of_an_application_ends_before_it_connects(bool isConfigured, string advice)
+    [Fact]
+    public async Task The_process_of_an_application_ends_before_it_connects_and_knows_its_configured_addresses()
     {
-        var port = isConfigured ? ConfiguredPort : Port;
         await using var till = CreateTill();
         await till.StartAsync();
+        var configured = ReadRules(till).First(rule => rule.Matches(new HostAndPort("127.0.0.1", 1)));
+        Assert.Contains("set Environment[\"Reports__Till\"] of web", configured.Refusal, StringComparison.Ordinal);
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => ConnectApplicationAsync(till, port));
+        await Assert.ThrowsAsync<HttpRequestException>(() => ConnectApplicationAsync(till, Port));
         var crash = await Assert.ThrowsAsync<InstanceCrashedException>(
             () => till.Topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token)));
 
         till.Topology.CrashReports.Accept();
-        Assert.Contains($"AllowForeignServer(\"127.0.0.1:{port}\")", crash.Message, StringComparison.Ordinal);
-        Assert.Contains(advice, crash.Message, StringComparison.Ordinal);
+        Assert.Contains($"AllowForeignServer(\"127.0.0.1:{Port}\")", crash.Message, StringComparison.Ordinal);
         Assert.False(_development.Pending());
     }
+
+    private static IEnumerable<ProcessRule> ReadRules(Till till) =>
+        File.ReadAllLines(Path.Combine(till["web"].Directories.Root, ProcessRule.FileName)).Select(ProcessRule.Parse);
 
     private static Task<string> ConnectApplicationAsync(Till till, int port) => till["web"].HttpClient.GetStringAsync($"/connect/{port}");
 

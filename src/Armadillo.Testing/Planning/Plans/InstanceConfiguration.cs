@@ -12,6 +12,9 @@ internal sealed partial class InstanceConfiguration(InstancePlan plan)
     private const int MaxFileSize = 64 * 1024;
     private const int MaxFiles = 100;
 
+    /// <summary>The name of the startup hook and of its rules, which list ports that the instance does not know.</summary>
+    private const string HookFiles = "armadillo-startup-hook.";
+
     private HashSet<int> Numbers => field ??= ListNumbers(ReadTexts());
 
     /// <summary>Returns the numbers in texts that may be ports.</summary>
@@ -40,7 +43,8 @@ internal sealed partial class InstanceConfiguration(InstancePlan plan)
             .SelectMany(directory => directory.EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true }));
         return
         [
-            .. root.EnumerateFiles().Concat(nested).Where(file => file.Length is > 0 and <= MaxFileSize).Take(MaxFiles)
+            .. root.EnumerateFiles().Where(file => !file.Name.StartsWith(HookFiles, StringComparison.Ordinal))
+                .Concat(nested).Where(file => file.Length is > 0 and <= MaxFileSize).Take(MaxFiles)
                 .Select(file => FileErrors.ReadOr("", () => File.ReadAllText(file.FullName))),
         ];
     }

@@ -56,8 +56,6 @@ internal sealed class FixtureGuard : IDisposable
 
     public void Remove(ForeignServerRules application) => ImmutableInterlocked.Update(ref _applications, all => all.Remove(application));
 
-    public bool Provides(string product) => _products.Any(provided => provided.ProductName == product);
-
     public bool IsUsedBy(object? test) => TestBed.Reports.HasTest(test);
 
     /// <summary>Returns whether the fixture allows the value of a key, or of a section that contains the key.</summary>
@@ -68,19 +66,18 @@ internal sealed class FixtureGuard : IDisposable
         AllowedAddresses.Any(allowed => allowed.Admits(address)) || _applications.Exists(application => application.Allows(address));
 
     /// <summary>Returns why an address that no topology has, and no fixture allows, is refused; null if it concerns no product.</summary>
-    public Refusal? FindRefusal(HostAndPort address)
+    public string? FindRefusal(HostAndPort address)
     {
         foreach (var application in _applications)
         {
             if (application.FindConfigured(address) is var (server, value))
             {
-                return Refuse(server.Product!, application.DescribeSource(server, value));
+                return Describe(server.Product!, $"{address}", application.DescribeSource(server, value));
             }
         }
 
-        return Array.Find(_products, product => product.DefaultPort == address.Port) is { } usual ? Refuse(usual, advice: null) : null;
-
-        Refusal Refuse(ServerAddressing product, string? advice) => new(product.ProductName, Describe(product, $"{address}", advice));
+        var usual = Array.Find(_products, product => product.DefaultPort == address.Port);
+        return usual is null ? null : Describe(usual, $"{address}", advice: null);
     }
 
     /// <summary>Returns the message of a refusal.</summary>

@@ -42,8 +42,8 @@ internal sealed class ForeignServerCheck(ForeignServerRules rules, Action<string
     {
         var use = _connectionVerdicts.GetOrAdd(connection, static (opened, rules) => rules.FindUse(opened), rules);
 
-        // A test may give the application a closed port on purpose.
-        return use is { IsStatedByTest: true } && ForeignServerRules.IsClosed(connection.Address) ? null : Report(use);
+        // A closed port is no server. A test may give one to the application on purpose.
+        return use is { IsTestServer: false } && connection.Address.IsClosed() ? null : Report(use);
     }
 
     /// <inheritdoc cref="ApplicationWatch.ThrowIfRefused"/>

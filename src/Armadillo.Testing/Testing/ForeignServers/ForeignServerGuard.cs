@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Topologies;
 
@@ -12,7 +13,7 @@ namespace Armadillo.Testing.ForeignServers;
 /// <remarks>The state is static because sockets belong to no service container.</remarks>
 internal static class ForeignServerGuard
 {
-    private static readonly ConcurrentDictionary<Finding, bool> _findings = [];
+    private static readonly ConditionalWeakTable<object, ConcurrentDictionary<string, bool>> _findings = [];
     private static ImmutableList<FixtureGuard> _fixtures = [];
 
     public static void Add(FixtureGuard fixture)
@@ -28,7 +29,7 @@ internal static class ForeignServerGuard
         TopologyPorts.Find(address.Port!.Value)?.Instances.Any(instance => FixtureServer.IsAt(instance, address)) is true
         || TopologyPorts.ExistingServers.Any(server => new HostAndPort(server.IdnHost, server.Port).Admits(address));
 
-    /// <summary>Judges an address to which a socket is about to connect, and keeps a refusal for a test.</summary>
+    /// <summary>Judges an address to which a socket is about to connect, and keeps a refusal for the calling test.</summary>
     /// <returns>The reason for the refusal; null if the socket may connect.</returns>
     public static string? Check(HostAndPort address)
     {
@@ -43,31 +44,30 @@ internal static class ForeignServerGuard
         {
             if (fixture.FindRefusal(address) is { } refusal)
             {
-                _findings.TryAdd(new Finding(refusal, fixture.IsUsedBy(test) ? test : null), true);
-                fixture.Warn(refusal.Message);
-                return refusal.Message;
+                Report(refusal, address, fixture, test);
+                return refusal;
             }
         }
 
         return null;
     }
 
-    /// <summary>
-    /// Returns the refusals that fail a test, because a driver may hide them: those of its own code, and those that no running test of a
-    /// fixture has caused. Each is returned once.
-    /// </summary>
-    public static List<string> TakeFindings(object test, FixtureGuard fixture) =>
-    [
-        .. from finding in _findings.Keys
-           where finding.Test is null ? fixture.Provides(finding.Refusal.Product) : finding.Test == test
-           where _findings.TryRemove(finding, out _)
-           select finding.Refusal.Message,
-    ];
+    /// <summary>Returns the refusals of a test's own code, once. They fail the test, because a driver may hide them.</summary>
+    public static ICollection<string> TakeFindings(object test) => _findings.Remove(test, out var findings) ? findings.Keys : [];
 
-    private sealed record Finding(Refusal Refusal, object? Test);
+    /// <summary>No other test is blamed: a client that an earlier test has created may keep connecting for the rest of the run.</summary>
+    private static void Report(string refusal, HostAndPort address, FixtureGuard fixture, object? test)
+    {
+        // Without a server at the address, the refusal changes nothing.
+        if (address.IsClosed())
+        {
+            return;
+        }
+
+        fixture.Warn(refusal);
+        if (test is not null)
+        {
+            _findings.GetOrAdd(test, static _ => [])[refusal] = true;
+        }
+    }
 }
-
-/// <summary>Why a socket must not connect.</summary>
-/// <param name="Product">The name of the product to which the address leads.</param>
-/// <param name="Message">The cause and the remedy.</param>
-internal sealed record Refusal(string Product, string Message);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net.NetworkInformation;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Topologies;
 
@@ -8,11 +7,7 @@ namespace Armadillo.Testing.ForeignServers;
 /// <summary>The use of a server that does not belong to the fixture.</summary>
 /// <param name="Message">The cause and the remedy. Of a configured value, only the address is shown.</param>
 /// <param name="IsTestServer">Whether another fixture runs the server, so that no lasting data is at risk.</param>
-internal sealed record ForeignUse(string Message, bool IsTestServer = false)
-{
-    /// <summary>Whether test code has given the address to the application.</summary>
-    public bool IsStatedByTest { get; init; }
-}
+internal sealed record ForeignUse(string Message, bool IsTestServer = false);
 
 /// <summary>Decides whether a configured value or a connection leads to a foreign server of a product that the fixture provides.</summary>
 /// <param name="fixture">The name of the fixture.</param>
@@ -26,10 +21,6 @@ internal sealed class ForeignServerRules(
 
     /// <summary>The last list of the values with an address. While the application starts, only its own code may list them.</summary>
     private volatile List<ConfiguredValue>? _values = [];
-
-    /// <summary>Returns whether an address is on this machine, and nothing listens there.</summary>
-    public static bool IsClosed(HostAndPort address) => address.IsLoopback
-        && !Array.Exists(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(), listener => listener.Port == address.Port);
 
     /// <summary>Notes that the configuration is complete, so that any thread may list it.</summary>
     public void NoteStarted() => _values = null;
@@ -111,7 +102,7 @@ internal sealed class ForeignServerRules(
             return isStatedByTest ? null : JudgeOtherTopology(other, address);
         }
 
-        if (!isStatedByTest && TopologyPorts.WasUsed(address.Port!.Value) && IsClosed(address))
+        if (!isStatedByTest && TopologyPorts.WasUsed(address.Port!.Value) && address.IsClosed())
         {
             return DescribeStaticState("has tried to connect to a stopped server");
         }
@@ -214,8 +205,7 @@ internal sealed class ForeignServerRules(
         var allowance = $"To use that server on purpose, call AllowForeignServer(\"{address}\") in the constructor.";
         if (stated is not null)
         {
-            var message = $"{cause} Test code has put that address in {stated.Key}. {DescribeReplacement(server, stated)}";
-            return new ForeignUse(message) { IsStatedByTest = true };
+            return new ForeignUse($"{cause} Test code has put that address in {stated.Key}. {DescribeReplacement(server, stated)}");
         }
 
         var sentences = new List<string> { cause };

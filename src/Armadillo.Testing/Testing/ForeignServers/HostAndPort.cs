@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
 namespace Armadillo.Testing.ForeignServers;
@@ -54,6 +55,21 @@ internal readonly record struct HostAndPort(string Host, int? Port)
     /// <summary>Like <see cref="LeadsTo"/>, for an address that must not be refused: its name may also be one of this machine.</summary>
     public bool Admits(HostAndPort used) =>
         LeadsTo(used, defaultPort: null) || (Port == used.Port && used.IsLoopback && IsName && ResolvesToLoopback());
+
+    /// <summary>Returns whether the address is known to be on this machine, with nothing that listens there.</summary>
+    public bool IsClosed()
+    {
+        try
+        {
+            var port = Port;
+            return IsLoopback
+                && Array.TrueForAll(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(), own => own.Port != port);
+        }
+        catch (NetworkInformationException)
+        {
+            return false;
+        }
+    }
 
     public override string ToString() => Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 

@@ -8,7 +8,7 @@ namespace Armadillo.Testing.ForeignServers;
 /// <param name="Refusal">The message, in which <see cref="UsedAddress"/> stands for the address; empty if the address is allowed.</param>
 internal sealed record ProcessRule(HostAndPort Address, string Refusal = "")
 {
-    public const string FileName = "foreign-servers.txt";
+    public const string FileName = "armadillo-startup-hook.rules";
     public const string AnyHost = "*";
     public const string UsedAddress = "{address}";
 

@@ -61,8 +61,8 @@ public sealed class ChangedRowsTests
         var server = series.Fixture.GetServer<RedisServer>();
         await server.ExecuteAsync("EVAL", "for n = 1, 1000 do redis.call('SADD', 'town:' .. n, n) end redis.call('SET', 'stock', 9)", "0");
 
-        AssertShows(await FailAsync(series, () => server.ExecuteAsync("DECR", "stock")), "1 row of redis", "value: 9 -> 8");
-        AssertShows(await FailAsync(series, () => server.ExecuteAsync("DECR", "stock")), "1 row of redis", "value: 9 -> 8");
+        AssertShows(await FailAsync(series, () => server.ExecuteAsync("DECR", "stock")), "1 row of redis", "value: … -> 8");
+        AssertShows(await FailAsync(series, () => server.ExecuteAsync("DECR", "stock")), "1 row of redis", "value: … -> 8");
 
         Assert.DoesNotContain("smembers", await server.ExecuteAsync("INFO", "commandstats"), StringComparison.Ordinal);
     }
@@ -82,8 +82,8 @@ public sealed class ChangedRowsTests
         var exclusive = await FailAsync(series, () => series.Fixture.Server.QueryAsync(Change));
         var isolated = await series.RunFailingAsync<TestDatabase>(database => database.QueryAsync(Change));
 
-        AssertShows(exclusive, "1 row of single-1: books (1 changed)", "changed books  _id=books/Emma-", "stock: 1 -> 0");
-        AssertShows(isolated, "1 row of its TestDatabase", "stock: 1 -> 0", "not compared: books._id (the migrations generate");
+        AssertShows(exclusive, "1 row of single-1: books (1 changed)", "changed books  _id=books/Emma-", "stock: … -> 0");
+        AssertShows(isolated, "1 row of its TestDatabase", "stock: … -> 0", "not compared: books._id (the migrations generate");
     }
 
     [Fact]

@@ -13,14 +13,14 @@ public sealed class FailedTestCostTests : IClassFixture<SharedSeries<FailedTestC
 {
     private static readonly (string Sql, string Shown)[] _changes =
     [
-        ("UPDATE products SET stock = 9 WHERE id = 7", "1 row of .*id=7, stock: 10 -> 9"),
-        ("UPDATE products SET stock = 8 WHERE id = 7", "1 row of .*id=7, stock: 10 -> 8"),
+        ("UPDATE products SET stock = 9 WHERE id = 7", "1 row of .*id=7, stock: … -> 9"),
+        ("UPDATE products SET stock = 8 WHERE id = 7", "1 row of .*id=7, stock: … -> 8"),
         ("UPDATE products SET stock = stock WHERE id < 900", "no row of"),
-        ("UPDATE towns SET size = size + 1", "2 rows of .*id=1, size: 10 -> 11"),
+        ("UPDATE towns SET size = size + 1", "2 rows of .*id=1, size: … -> 11"),
         ("INSERT INTO cache VALUES (1)", "1 row of .*added   cache"),
         ("TRUNCATE products", @"products \(3,000 removed\)"),
         ("ALTER TYPE size RENAME VALUE 'small' TO 'tiny'", "3,000 rows of .*size: … -> tiny"),
-        ("UPDATE products SET stock = 6 WHERE id = 7", "1 row of .*id=7, stock: 10 -> 6"),
+        ("UPDATE products SET stock = 6 WHERE id = 7", "1 row of .*id=7, stock: … -> 6"),
         ("ALTER TABLE products ADD price int DEFAULT 1", @"products \(3,000 changed\)"),
         ("DROP TABLE towns", @"2 rows of .*towns \(2 removed\)"),
         ("DELETE FROM products WHERE id = 2999", "1 row of .*removed products  id=2999"),

@@ -12,7 +12,7 @@ public sealed class FailedTestDataTests : IAsyncLifetime
         "UPDATE products SET stock = 9 WHERE id = 1; DELETE FROM products WHERE id = 2; INSERT INTO orders VALUES ('tea')";
 
     private static readonly string[] _rows =
-        ["changed products  id=1, stock: 10 -> 9", "removed products  id=2", "added   orders  product=tea"];
+        ["changed products  id=1, stock: … -> 9", "removed products  id=2", "added   orders  product=tea"];
 
     private readonly TestSeries<Shop> _series = new(() => new Shop());
 

@@ -19,7 +19,7 @@ public sealed class ChangeReportTests
         Assert.Equal(
             """
             the test has changed 3 rows of db: items (1 changed, 1 added, 1 removed)
-              changed items  id=1, stock: 10 -> 9
+              changed items  id=1, stock: … -> 9
               added   items  id=3, name=gin, stock=NULL
               removed items  id=2
             """.ReplaceLineEndings("\n"),

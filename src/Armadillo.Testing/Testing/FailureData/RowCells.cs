@@ -17,9 +17,6 @@ internal sealed class RowCells(SecretMask mask)
     /// <summary>What remains of the common beginning of two long values.</summary>
     private const int ContextLength = 20;
 
-    /// <summary>An overwritten number of this length, such as a stock or a counter, is shown, because it explains the new one.</summary>
-    private const int MaxOldNumberLength = 4;
-
     private static readonly Value _omitted = new(SecretMask.CutMark, IsData: false);
 
     /// <summary>Returns the cells of a row's key, and then those that the test has written.</summary>
@@ -49,7 +46,7 @@ internal sealed class RowCells(SecretMask mask)
             var old = Hide(before, name, secrets);
             var commonLength = old.Text.AsSpan().CommonPrefixLength(value.Text);
             var skippedLength = commonLength > MaxValueLength / 2 ? commonLength - ContextLength : 0;
-            return new BundleCell(Format(value, skippedLength)) { Before = OmitIf(!IsFlagOrSmallNumber(old.Text), old).Text };
+            return new BundleCell(Format(value, skippedLength)) { Before = OmitIf(isOmitted: true, old).Text };
         }
     }
 
@@ -75,9 +72,6 @@ internal sealed class RowCells(SecretMask mask)
     }
 
     private static Value OmitIf(bool isOmitted, Value value) => isOmitted && value.IsData ? _omitted : value;
-
-    private static bool IsFlagOrSmallNumber(string text) => text is "true" or "false"
-        || (text.Length is > 0 and <= MaxOldNumberLength && text.All(c => char.IsAsciiDigit(c) || c is '-' or '.'));
 
     private static Dictionary<string, string?> ToValues(IReadOnlyList<Field>? fields) =>
         (fields ?? []).DistinctBy(field => field.Name).ToDictionary(field => field.Name, field => field.Value);

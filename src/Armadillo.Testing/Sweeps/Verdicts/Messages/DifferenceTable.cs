@@ -25,6 +25,7 @@ internal sealed record DifferenceLine(string Label, string Text, IReadOnlyList<D
 internal sealed partial class DifferenceTable(
     List<RowDifference> differences, List<string> writeOrder, IEnumerable<ResultRow> allRows, SecretMask mask)
 {
+    private const string Unchanged = "(unchanged)";
     private const int MaxRows = 8;
     private const int MinRowsPerSide = 1;
     private const int MaxFields = 8;
@@ -149,7 +150,8 @@ internal sealed partial class DifferenceTable(
         {
             var other = opposite.Select(candidate => candidate.Find(cell.Name)).OfType<MaskedCell>()
                 .MaxBy(found => found.Text == cell.Text ? -1 : cell.Text.AsSpan().CommonPrefixLength(found.Text));
-            return new DifferenceCell(Format(cell, other, row.IsExpected), Differs(cell));
+            var text = IsKeyOrWritten(cell) ? Format(cell, other, row.IsExpected) : Hide(cell, Unchanged);
+            return new DifferenceCell(text, Differs(cell));
         }).ToList();
         if (cells.Count > shown.Count)
         {
@@ -158,7 +160,9 @@ internal sealed partial class DifferenceTable(
 
         return new DifferenceLine("", Describe(row.Row).ReplaceLineEndings(" "), shown);
 
-        bool MayBeShown(MaskedCell cell) => row.Row.Table.KeyFields.Contains(cell.Name) || IsWritten(row.Row, cell.Field)
+        bool IsKeyOrWritten(MaskedCell cell) => row.Row.Table.KeyFields.Contains(cell.Name) || IsWritten(row.Row, cell.Field);
+
+        bool MayBeShown(MaskedCell cell) => IsKeyOrWritten(cell)
             || (row.Row.Kind == RowKind.Added && Differs(cell) && opposite.Exists(other => IsWrittenIn(other, cell.Name)));
 
         bool IsWrittenIn(MaskedRow other, string name) => other.Find(name) is { } cell && IsWritten(other.Row, cell.Field);

@@ -225,17 +225,22 @@ public sealed class RequestPointLifetimeTests
         await Assert.ThrowsAsync<NotSupportedException>(() => stub.Server.FailurePoints.SetAsync("name", Fail.Disconnect));
     }
 
-    [Theory]
-    [InlineData(1, false)]
-    [InlineData(3, true)]
-    public async Task A_point_says_when_it_has_had_fewer_hits_than_its_count(int count, bool says)
+    [Fact]
+    public async Task A_point_with_fewer_hits_than_its_count_fails_the_test_unless_that_is_allowed()
     {
         await using var tests = new TestSeries<ObservedStub>(() => new());
+        var threeTimes = HttpErrors.Status(503).Times(3);
 
-        var output = await tests.RunAsync(() => tests.Fixture.Server.FailurePoints.SetDuringAsync(
-            _charges, HttpErrors.Status(503).Times(count), async () => Assert.Equal("503", await tests.Fixture.PostAsync("/charges"))));
+        var message = await FindProblemAsync<FailurePointNotHitException>(tests, stub => HitOnceAsync(stub, threeTimes));
+        await tests.RunAsync(() => HitOnceAsync(tests.Fixture, threeTimes.AllowNoEffect()));
 
-        Assert.Equal(says, output.Contains($"was hit only 1 of {count} times", StringComparison.Ordinal));
+        Assert.Matches(@"was hit only 1 of 3 times\. .*AllowNoEffect", message);
+
+        static async Task HitOnceAsync(ObservedStub stub, Fail fail)
+        {
+            await stub.Server.FailurePoints.SetAsync(_charges, fail);
+            Assert.Equal("503", await stub.PostAsync("/charges"));
+        }
     }
 
     private static async Task<string> FindProblemAsync<TException>(TestSeries<ObservedStub> tests, Func<ObservedStub, Task> bodyAsync)

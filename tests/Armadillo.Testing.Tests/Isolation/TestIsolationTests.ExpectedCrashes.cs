@@ -17,6 +17,7 @@ public sealed partial class TestIsolationTests
         {
             await subject.SignalAsync(ProcessSignal.Abort);
             Assert.Equal(ProcessSignal.Abort, (await expected.WaitAsync()).Exit.Signal);
+            Assert.Equal("sent at the request of the test", expected.Report!.Meaning);
         }
 
         Assert.Equal(InstanceState.Stopped, subject.State);
@@ -53,13 +54,34 @@ public sealed partial class TestIsolationTests
         await fixture.StopAsync();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_expected_crash_that_never_comes_fails_its_test_only(bool isDisposed)
+    {
+        using var entered = _run.Enter();
+        var fixture = await StartAsync(Sleeper("subject"));
+        var scope = await BeginAsync("expects", fixture);
+
+        var expected = fixture.Topology.CrashReports.Expect(fixture.Topology["subject"]);
+        if (isDisposed)
+        {
+            expected.Dispose();
+        }
+
+        var problem = Assert.Single(await scope.EndAsync(TestOutcome.Passed, null));
+        Assert.Matches(@"^subject was expected to crash, but has not\..*AllowNoEffect", problem.Message);
+        Assert.Empty(await (await BeginAsync("next", fixture)).EndAsync(TestOutcome.Passed, null));
+        await fixture.StopAsync();
+    }
+
     [Fact]
     public async Task A_crash_that_the_previous_test_expected_in_vain_is_a_crash_of_the_next_one()
     {
         using var entered = _run.Enter();
         var fixture = await StartAsync(Sleeper("subject"));
         var previous = await BeginAsync("expects", fixture);
-        ((ICrashReports)previous.Resolve(typeof(ICrashReports))).Expect(fixture.Topology["subject"]);
+        ((ICrashReports)previous.Resolve(typeof(ICrashReports))).Expect(fixture.Topology["subject"]).AllowNoEffect();
         Assert.Empty(await previous.EndAsync(TestOutcome.Passed, null));
 
         var next = await BeginAsync("crashes", fixture);

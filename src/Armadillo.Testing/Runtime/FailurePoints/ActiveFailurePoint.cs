@@ -17,12 +17,20 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
     public Fail Fail { get; }
 
     /// <summary>Whether it is known never to have acted. Valid once it is cleared.</summary>
-    internal abstract bool WasMissed { get; }
+    internal bool WasMissed => FinalHits == 0;
 
-    /// <summary>Says after its name why its hits may prove less than the test means; null for no doubt. Valid once it is cleared.</summary>
-    internal virtual string? Doubt => Fail.Limit != int.MaxValue && KnownHits > 0 && KnownHits < Fail.Limit
-        ? string.Create(CultureInfo.InvariantCulture, $"was hit only {KnownHits} of {Fail.Limit} times.")
-        : null;
+    /// <summary>Says after its name that it has acted less often than the test demands; null if not. Valid once it is cleared.</summary>
+    internal string? Shortfall => FinalHits switch
+    {
+        _ when Fail.IsOptional => null,
+        0 => "was never hit.",
+        { } hits when hits < Fail.Limit && Fail.Limit != int.MaxValue =>
+            string.Create(CultureInfo.InvariantCulture, $"was hit only {hits} of {Fail.Limit} times."),
+        _ => null,
+    };
+
+    /// <summary>How often it has acted; null if that is unknown. Valid once it is cleared.</summary>
+    private protected abstract int? FinalHits { get; }
 
     private protected IFailurePointTarget Target { get; }
 
@@ -87,6 +95,8 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
 
     /// <inheritdoc/>
     public override string ToString() => $"failure point '{Name}' of {Location} ({Fail})";
+
+    internal string DescribeShortfall() => HideSecrets($"The {this} {Shortfall} {(WasMissed ? ExplainMiss() : "")}".TrimEnd());
 
     internal virtual string HideSecrets(string text) => text;
 

@@ -34,7 +34,7 @@ internal sealed class ApplicationFailurePoint : ActiveFailurePoint
     }
 
     /// <summary>Not by its hits: a crash counts only when the process has exited, and its clients notice that earlier.</summary>
-    internal override bool WasMissed => _counter.Claims == 0;
+    private protected override int? FinalHits => _counter.Claims;
 
     private protected override int KnownHits => _counter.Hits;
 

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.FailurePoints;
 
-/// <summary>The exception that is thrown when a failure point that a test set never triggered.</summary>
+/// <summary>The exception that is thrown when a failure point that a test set never triggered, or less often than its count.</summary>
 public sealed class FailurePointNotHitException : Exception
 {
     internal FailurePointNotHitException(ActiveFailurePoint point)
@@ -10,7 +10,7 @@ public sealed class FailurePointNotHitException : Exception
 
     private static string Describe(ActiveFailurePoint point)
     {
-        var text = $"The {point} was never hit. {point.ExplainMiss()}".TrimEnd();
+        var text = point.DescribeShortfall();
         var separator = text.Contains('\n', StringComparison.Ordinal) ? Environment.NewLine : " ";
         return $"{text}{separator}If that may happen, add {nameof(Fail.AllowNoEffect)}().";
     }

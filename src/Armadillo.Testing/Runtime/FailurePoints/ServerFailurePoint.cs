@@ -16,9 +16,7 @@ internal sealed class ServerFailurePoint(string name, Fail fail, IFailurePointTa
     /// <summary>Whether the server still has it.</summary>
     public bool IsSet => !_isCleared && _run == Target.CurrentRun;
 
-    internal override bool WasMissed => _isCountFinal && _hits == 0;
-
-    internal override string? Doubt => _isCountFinal ? base.Doubt : null;
+    private protected override int? FinalHits => _isCountFinal ? _hits : null;
 
     private protected override int KnownHits => _hits ?? 0;
 

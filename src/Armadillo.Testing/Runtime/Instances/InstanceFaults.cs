@@ -136,6 +136,7 @@ internal sealed class InstanceFaults(InstanceParts parts)
         parts.Host.Use.ThrowIfShared($"Sending {signal} to {parts.Name}");
         var run = parts.GetLiveRunOrThrow($"sending {signal}");
         Record(signal.Name);
+        run.SentSignal = signal;
         await run.Process.SignalAsync(signal, cancellationToken).ConfigureAwait(false);
     }
 

@@ -28,6 +28,9 @@ internal sealed class InstanceRun(IServerProcess process, long launchTimestamp, 
     /// <summary>Describes the failure point that kills it, so that its exit is an expected crash; null for none.</summary>
     public string? InjectedCrash { get; set; }
 
+    /// <summary>The last signal that a test or a kit has sent to it; null for none.</summary>
+    public ProcessSignal? SentSignal { get; set; }
+
     /// <summary>The sanitizer reports that were new at its exit; earlier ones were collected while it ran.</summary>
     public IReadOnlyList<SanitizerReport> SanitizerReports { get; set; } = [];
 

@@ -21,6 +21,7 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
     private volatile CancellationTokenSource _source = new();
     private ImmutableList<CrashReport> _reports = [];
     private ImmutableList<ExpectedCrash> _expectations = [];
+    private ImmutableList<ExpectedCrash> _expectationsOfTest = [];
     private ImmutableList<Func<Instance, IEnumerable<string>>> _details = [];
     private CrashReport? _unaccepted;
     private long _lastAcceptedEvent;
@@ -52,6 +53,9 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
         }
     }
 
+    /// <summary>The instances whose crash the running test has expected in vain so far.</summary>
+    public IEnumerable<Instance> Missing => _expectationsOfTest.Where(crash => !crash.IsSatisfied).Select(crash => crash.Instance).Distinct();
+
     /// <summary>Cancelled by the next crash that is neither expected nor handled by the restart policy.</summary>
     public CancellationToken CrashToken => _source.Token;
 
@@ -70,6 +74,11 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
 
         var expectation = new ExpectedCrash(this, parts.Deadlines, instance) { IsForStart = !InstanceStates.HasProcess(instance.State) };
         ImmutableInterlocked.Update(ref _expectations, all => all.Add(expectation));
+        if (parts.Events.CurrentTest is not null)
+        {
+            ImmutableInterlocked.Update(ref _expectationsOfTest, all => all.Add(expectation));
+        }
+
         parts.Events.Append(new Note("a crash is expected") { Instance = instance.Name });
         return expectation;
     }
@@ -153,7 +162,7 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
     }
 
     /// <summary>Makes every later crash an unexpected one.</summary>
-    public void ForgetExpectations() => _expectations = [];
+    public void ForgetExpectations() => (_expectations, _expectationsOfTest) = ([], []);
 
     /// <summary>Removes the expectation of an exit and returns the callback that records it; <see langword="null"/> when none is expected.</summary>
     public Func<ProcessExit, TimeSpan, Task<CrashReport>>? TakeExpectedExitHandler(Instance instance)
@@ -162,6 +171,7 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
         var expectation = _expectations.Find(e => e.Instance == instance && (e.IsForStart || instance.State != InstanceState.Starting));
         if (expectation is not null)
         {
+            expectation.IsSatisfied = true;
             Forget(expectation);
         }
         else if (instance.Parts.Run?.InjectedCrash is null)

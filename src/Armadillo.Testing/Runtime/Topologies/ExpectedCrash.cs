@@ -3,7 +3,10 @@ using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing;
 
-/// <summary>An exit that a test expects without causing it directly, for example by a failure point that crashes the server.</summary>
+/// <summary>
+/// An exit that a test expects without causing it directly, for example by a failure point that crashes the server. The test fails if the
+/// exit does not come.
+/// </summary>
 public sealed class ExpectedCrash : IDisposable
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
@@ -23,6 +26,9 @@ public sealed class ExpectedCrash : IDisposable
 
     /// <summary>Whether it did not run when the crash was expected, so that its start may fail.</summary>
     internal bool IsForStart { get; init; }
+
+    /// <summary>Whether the process has exited, or need not. The report follows later.</summary>
+    internal bool IsSatisfied { get; set; }
 
     /// <summary>The crash report, or <see langword="null"/> until the process has exited.</summary>
     public CrashReport? Report => _report.Task.IsCompletedSuccessfully ? _report.Task.Result : null;
@@ -52,6 +58,14 @@ public sealed class ExpectedCrash : IDisposable
             }
         },
         cancellationToken);
+
+    /// <summary>Lets the test pass even if the instance does not crash.</summary>
+    /// <returns>This expectation.</returns>
+    public ExpectedCrash AllowNoEffect()
+    {
+        IsSatisfied = true;
+        return this;
+    }
 
     /// <summary>Ends the expectation, so that a later exit counts as a crash.</summary>
     public void Dispose() => _owner.Forget(this);

@@ -26,7 +26,7 @@ public interface ICrashReports
     /// <summary>
     /// Expects an exit that neither the test nor the library causes directly, including one with exit code 0. If the instance is stopped,
     /// its next start may fail: that throws <see cref="InstanceCrashedException"/>, but does not fail the test. Dispose the result to end
-    /// the expectation.
+    /// the expectation. If the exit has not come by then, the test fails, unless it has called <see cref="ExpectedCrash.AllowNoEffect"/>.
     /// </summary>
     /// <param name="instance">The instance.</param>
     /// <exception cref="InstanceStateException">The instance is external.</exception>

@@ -52,9 +52,10 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     /// </summary>
     public bool HasInterruptedInstance { get; private set; }
 
-    internal override bool WasMissed => Counter.Hits == 0 && Problem is null;
+    /// <inheritdoc cref="PointCallers.Doubt"/>
+    public string? Doubt => Counter.Hits > 0 ? Callers?.Doubt : null;
 
-    internal override string? Doubt => (Counter.Hits > 0 ? Callers?.Doubt : null) ?? base.Doubt;
+    private protected override int? FinalHits => Problem is null ? Counter.Hits : null;
 
     private protected override int KnownHits => Counter.Hits;
 

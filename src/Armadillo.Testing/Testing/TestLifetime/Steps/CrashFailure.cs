@@ -1,10 +1,18 @@
 namespace Armadillo.Testing.TestLifetime.Steps;
 
-/// <summary>Fails the test when a server has crashed and the test has not accepted that, and attaches the crash reports.</summary>
+/// <summary>
+/// Fails the test when a server has crashed and the test has not accepted that, and attaches the crash reports. It also fails the test when
+/// an expected crash has not come.
+/// </summary>
 internal sealed class CrashFailure(TopologyLease lease) : TestStep
 {
     public override Task EndAsync(TestEnd end)
     {
+        if (lease is { Crash: null, IsShared: false } && end.Outcome == TestOutcome.Passed)
+        {
+            ReportMissingCrashes(end);
+        }
+
         if (lease.Crash is not { } crash || lease.TestBed.IsStopping)
         {
             return Task.CompletedTask;
@@ -22,6 +30,17 @@ internal sealed class CrashFailure(TopologyLease lease) : TestStep
         }
 
         return Task.CompletedTask;
+    }
+
+    private void ReportMissingCrashes(TestEnd end)
+    {
+        foreach (var instance in lease.Topology.Parts.Crashes.Missing)
+        {
+            end.Problems.Add(new InvalidOperationException(
+                $"{instance.Name} was expected to crash, but has not. Await {nameof(ExpectedCrash.WaitAsync)}() on the expectation after "
+                + "the call that causes the crash; KillAsync and StopAsync cause none. "
+                + $"If the crash may stay away, add {nameof(ExpectedCrash.AllowNoEffect)}()."));
+        }
     }
 
     private void Attach(CrashReport report, int number)

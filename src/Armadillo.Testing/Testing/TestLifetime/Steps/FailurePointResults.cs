@@ -1,9 +1,8 @@
 using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
-/// <summary>Clears the failure points that a test has set on instances, and fails it for those that never acted.</summary>
+/// <summary>Clears the failure points that a test has set on instances, and fails it for those that acted too seldom.</summary>
 internal sealed class FailurePointResults(TopologyLease lease) : RestoringStep
 {
     private List<ActiveFailurePoint> _ofFixture = [];
@@ -41,31 +40,17 @@ internal sealed class FailurePointResults(TopologyLease lease) : RestoringStep
     /// <summary>A test that has failed or was skipped may not have got as far as its points.</summary>
     public static void Report(IReadOnlyList<ActiveFailurePoint> points, TestEnd end, ITestRun run)
     {
-        if (end.Outcome == TestOutcome.Passed)
+        var hasPassed = end.Outcome == TestOutcome.Passed;
+        foreach (var point in points.Where(point => point.Shortfall is not null))
         {
-            points.Where(point => point is { WasMissed: true, Fail.IsOptional: false }).ToList()
-                .ForEach(point => end.Problems.Add(new FailurePointNotHitException(point)));
-        }
-
-        foreach (var point in points)
-        {
-            ReportDoubt(point, end, run);
-        }
-    }
-
-    /// <summary>Runners hide the output of a test that has passed, so its warning also goes to the console.</summary>
-    public static void ReportDoubt(ActiveFailurePoint point, TestEnd end, ITestRun run)
-    {
-        if (point is not { Fail.IsOptional: false, Doubt: { } doubt })
-        {
-            return;
-        }
-
-        var text = point.HideSecrets($"The {point} {doubt}");
-        run.WriteOutput(text);
-        if (end.Outcome == TestOutcome.Passed)
-        {
-            ConsoleLine.WriteAlways($"[armadillo] warning: {run.Test}: {text}");
+            if (hasPassed)
+            {
+                end.Problems.Add(new FailurePointNotHitException(point));
+            }
+            else if (!point.WasMissed)
+            {
+                run.WriteOutput(point.DescribeShortfall());
+            }
         }
     }
 

@@ -1,10 +1,11 @@
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>
-/// Clears the failure points that a test has set at requests, and fails it for those that never acted or could not. Those of its fixture
-/// and its set-ups are turned off until the next test.
+/// Clears the failure points that a test has set at requests, and fails it for those that acted too seldom or could not. Those of its
+/// fixture and its set-ups are turned off until the next test.
 /// </summary>
 internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
 {
@@ -38,14 +39,14 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
             {
                 end.Problems.Add(problem);
             }
-            else if (point is { WasMissed: true, Fail.IsOptional: false, IsHeld: false } && hasPassed)
+            else if (point is { Shortfall: not null, IsHeld: false } && hasPassed)
             {
                 end.Problems.Add(new FailurePointNotHitException(point));
             }
-            else if (point is { WasMissed: true, Fail.IsOptional: false, IsHeld: false } && end.Outcome != TestOutcome.Skipped)
+            else if (point is { Shortfall: not null, IsHeld: false } && end.Outcome != TestOutcome.Skipped)
             {
                 // The test has probably failed because the error that it expected did not come.
-                run.WriteOutput($"The {point} was never hit. {point.ExplainMiss()}");
+                run.WriteOutput(point.DescribeShortfall());
             }
             else if (point is { WasMissed: false, Scope.Servers: [{ AdviceOnBypass: [_, ..] advice }, ..] })
             {
@@ -55,8 +56,24 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
 
             if (!point.IsHeld)
             {
-                FailurePointResults.ReportDoubt(point, end, run);
+                ReportDoubt(point, end, run);
             }
+        }
+    }
+
+    /// <summary>Runners hide the output of a test that has passed, so its warning also goes to the console.</summary>
+    private static void ReportDoubt(RequestFailurePoint point, TestEnd end, ITestRun run)
+    {
+        if (point is not { Fail.IsOptional: false, Doubt: { } doubt })
+        {
+            return;
+        }
+
+        var text = point.HideSecrets($"The {point} {doubt}");
+        run.WriteOutput(text);
+        if (end.Outcome == TestOutcome.Passed)
+        {
+            ConsoleLine.WriteAlways($"[armadillo] warning: {run.Test}: {text}");
         }
     }
 

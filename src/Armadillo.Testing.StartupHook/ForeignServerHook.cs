@@ -28,7 +28,7 @@ internal static class ForeignServerHook
     {
         if (address is { } used && Array.Find(rules, rule => rule.Matches(used)) is { IsRefusal: true } rule && !used.IsClosed())
         {
-            Console.Error.WriteLine($"FATAL: {rule.Refusal.Replace(ProcessRule.UsedAddress, $"{used}", StringComparison.Ordinal)}");
+            Console.Error.WriteLine($"FATAL: {rule.Message.Replace(ProcessRule.UsedAddress, $"{used}", StringComparison.Ordinal)}");
             Environment.Exit(ConfigurationError);
         }
     }

@@ -2,10 +2,15 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Applications;
 using Armadillo.Testing.ForeignServers;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Tests.Baselines;
+using Armadillo.Testing.Topologies;
 using Armadillo.Testing.WebProgram;
+using Microsoft.Extensions.Configuration.UserSecrets;
+
+[assembly: UserSecretsId("armadillo-testing-kits-tests")]
 
 namespace Armadillo.Testing.Kits.Tests;
 
@@ -33,16 +38,138 @@ public sealed class ForeignServerGuardTests : IDisposable
         {
             await RunRefusedAsync(tests, () => Task.Run(() => new TcpClient("127.0.0.1", Port).Dispose()));
             await RunRefusedAsync(tests, ConnectAsync);
-            await tests.RunAsync(() =>
-            {
-                using var separate = ExecutionContext.SuppressFlow();
-                return Task.Run(() => Assert.ThrowsAnyAsync<SocketException>(ConnectAsync));
-            });
             await tests.RunAsync(() => tests.Fixture["web"].HttpClient.GetStringAsync("/setting/Greeting"));
             Assert.False(_development.Pending());
         }
 
         await ConnectAsync();
+    }
+
+    [Fact]
+    public async Task Work_without_a_test_fails_one_test_and_explains_the_failures_of_others()
+    {
+        await using var tests = Run();
+
+        await RunRefusedAsync(tests, ConnectWithoutContextAsync);
+        await tests.RunAsync(() => Assert.ThrowsAnyAsync<SocketException>(ConnectWithoutContextAsync));
+        var (_, explanations) = await tests.TryRunFailingAsync(ConnectWithoutContextAsync);
+        var (_, unrelated) = await tests.TryRunFailingAsync(() => throw new InvalidOperationException("on purpose"));
+
+        Assert.Contains("belongs to no running test", Assert.Single(explanations).Message, StringComparison.Ordinal);
+        Assert.Empty(unrelated);
+        Assert.False(_development.Pending());
+
+        Task ConnectWithoutContextAsync()
+        {
+            using var separate = ExecutionContext.SuppressFlow();
+            return Task.Run(ConnectAsync);
+        }
+    }
+
+    [Fact]
+    public async Task The_default_Unix_socket_is_refused_unless_it_is_in_the_directory_of_a_topology()
+    {
+        await using var tests = Run();
+        var foreign = Path.Combine(Path.GetTempPath(), $"till.{Port}");
+        using var listener = Listen(foreign);
+
+        var (_, problems) = await tests.TryRunAsync(
+            () =>
+            {
+                var own = Path.Combine(tests.Fixture["web"].Directories.Root, $"till.{Port}");
+                using var ownListener = Listen(own);
+                Connect(own);
+                Assert.ThrowsAny<SocketException>(() => Connect(foreign));
+                Assert.False(FindRule(own).IsRefusal);
+                Assert.True(FindRule(foreign).IsRefusal);
+                return Task.CompletedTask;
+            },
+            [tests.Fixture]);
+
+        Assert.Contains($"AllowForeignServer(\"{foreign}\")", Assert.Single(problems).Message, StringComparison.Ordinal);
+        Assert.False(listener.Poll(0, SelectMode.SelectRead));
+
+        ProcessRule FindRule(string path) => ReadRules(tests.Fixture).First(rule => rule.Matches(new HostAndPort(path, Port: null)));
+
+        static Socket Listen(string path)
+        {
+            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            socket.Bind(new UnixDomainSocketEndPoint(path));
+            socket.Listen();
+            return socket;
+        }
+
+        static void Connect(string path)
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            socket.Connect(new UnixDomainSocketEndPoint(path));
+        }
+    }
+
+    [Theory]
+    [InlineData("Host=/run/db;Port=7", "/run/db/.s.DB.7", true)]
+    [InlineData("Host=/run/db/", "/run/db/.s.DB.7", true)]
+    [InlineData("Server=/run/db/db.sock", "/run/db/db.sock", true)]
+    [InlineData("Host=/run/db;Port=8", "/run/db/.s.DB.7", false)]
+    [InlineData("Host=/run", "/run/docker.sock", false)]
+    public void A_configured_path_leads_to_its_socket(string value, string socket, bool leads) =>
+        Assert.Equal(leads, new AddressValue(value).Addresses[0].LeadsTo(new HostAndPort(socket, Port: null), defaultPort: null));
+
+    [Fact]
+    public async Task An_existing_server_behind_a_proxy_is_reached_only_by_its_kit()
+    {
+        await using var tests = Run();
+        var address = new Uri($"till://localhost:{Port}");
+        TopologyPorts.AddExistingServers(new Existing(InstanceSpec.ForExternal("till", "till", address) with { IsBehindProxy = true })
+            .ToTopologySpec());
+
+        await RunRefusedAsync(tests, async () =>
+        {
+            using var ofKit = new TcpClient();
+            await KitSockets.ConnectAsync(ofKit, address, CancellationToken.None);
+            _development.AcceptSocket().Dispose();
+            await ConnectAsync();
+        });
+
+        Assert.False(_development.Pending());
+    }
+
+    [Theory]
+    [InlineData("till://localhost:7/development", true)]
+    [InlineData("Host=127.0.0.1;Database=development;Port=7", true)]
+    [InlineData("till://localhost/development", true)]
+    [InlineData("till://localhost:7/of_run", false)]
+    [InlineData("till://localhost:7", false)]
+    [InlineData("till://localhost:8/development", false)]
+    public void A_value_may_name_only_the_database_of_the_run_on_an_existing_server(string value, bool isRefused)
+    {
+        var address = new Uri("till://localhost:7");
+        var server = InstanceSpec.ForExternal("till", "till", address) with { CreateProtocol = () => new TillProtocol(7) };
+        var access = new Dictionary<string, string> { ["database"] = "of_run" };
+
+        Assert.Equal(isRefused, new AddressValue(value).NamesOtherDatabase(server, access));
+    }
+
+    [Fact]
+    public void The_settings_of_an_application_include_its_user_secrets_in_development()
+    {
+        var project = new ApplicationProject(typeof(ForeignServerGuardTests).Assembly);
+        var file = new FileInfo(PathHelper.GetSecretsPathFromSecretsId(project.UserSecretsId!));
+        file.Directory!.Create();
+        try
+        {
+            File.WriteAllText(file.FullName, """{ "Reports:Till": "till://localhost:2" }""");
+
+            Assert.Contains(List("Development"), setting => setting is { Key: "Reports:Till", Value: "till://localhost:2" });
+            Assert.DoesNotContain(List("Production"), setting => setting.Value == "till://localhost:2");
+        }
+        finally
+        {
+            file.Directory.Delete(recursive: true);
+        }
+
+        IEnumerable<ApplicationSetting> List(string environment) =>
+            new ApplicationSettings(project, ["--environment", environment], []).List([]);
     }
 
     [Fact]
@@ -54,7 +181,7 @@ public sealed class ForeignServerGuardTests : IDisposable
         {
             await ConnectAsync();
             Assert.Equal("Success", await ConnectApplicationAsync(tests.Fixture, Port));
-            Assert.DoesNotContain(ReadRules(tests.Fixture), rule => rule.IsRefusal && rule.Address.Host != ProcessRule.AnyHost);
+            Assert.DoesNotContain(ReadRules(tests.Fixture), rule => rule is { IsRefusal: true, Address.Host: "127.0.0.1" });
         });
 
         Assert.Empty(_console);
@@ -97,7 +224,7 @@ public sealed class ForeignServerGuardTests : IDisposable
         await using var till = CreateTill();
         await till.StartAsync();
         var configured = ReadRules(till).First(rule => rule.Matches(new HostAndPort("127.0.0.1", 1)));
-        Assert.Contains("set Environment[\"Reports__Till\"] of web", configured.Refusal, StringComparison.Ordinal);
+        Assert.Contains("set Environment[\"Reports__Till\"] of web", configured.Message, StringComparison.Ordinal);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => ConnectApplicationAsync(till, Port));
         var crash = await Assert.ThrowsAsync<InstanceCrashedException>(
@@ -147,7 +274,13 @@ public sealed class ForeignServerGuardTests : IDisposable
 
     private sealed class TillProtocol(int defaultPort) : IWireProtocol
     {
-        public ServerAddressing Addressing => new() { ProductName = $"Till {defaultPort}", DefaultPort = defaultPort, Schemes = ["till"] };
+        public ServerAddressing Addressing => new()
+        {
+            ProductName = $"Till {defaultPort}",
+            DefaultPort = defaultPort,
+            DefaultSockets = [$"till.{defaultPort}"],
+            Schemes = ["till"],
+        };
 
         public ProtocolReader CreateReader() => throw new NotSupportedException("No test observes its connections.");
     }

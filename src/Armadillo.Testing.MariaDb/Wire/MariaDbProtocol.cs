@@ -28,6 +28,7 @@ public sealed class MariaDbProtocol : ICancellingProtocol
     {
         ProductName = "MariaDB or MySQL",
         DefaultPort = 3306,
+        DefaultSockets = ["mysqld.sock", "mysql.sock"],
         Schemes = ["mysql", "mariadb"],
         IsConnectionString = static keywords => keywords.ContainsKey("Server") && keywords.ContainsKey("Database")
             && keywords.GetValueOrDefault("Port") is not (null or "5432"),

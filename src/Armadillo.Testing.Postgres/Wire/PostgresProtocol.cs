@@ -27,6 +27,7 @@ public sealed class PostgresProtocol : ICancellingProtocol
     {
         ProductName = "PostgreSQL",
         DefaultPort = 5432,
+        DefaultSockets = [".s.PGSQL.5432"],
         Schemes = ["postgres", "postgresql"],
         IsConnectionString = static keywords => keywords.ContainsKey("Host") && keywords.ContainsKey("Database")
             && keywords.GetValueOrDefault("Port") is not ("3306" or "8123" or "8443" or "9000"),

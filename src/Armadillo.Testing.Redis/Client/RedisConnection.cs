@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
+using Armadillo.Testing.ForeignServers;
 
 namespace Armadillo.Testing.Redis.Protocol;
 
@@ -26,7 +27,7 @@ internal sealed class RedisConnection : IDisposable
         var connection = new RedisConnection();
         try
         {
-            await connection._client.ConnectAsync(server.Endpoint.IdnHost, server.Endpoint.Port, cancellationToken).ConfigureAwait(false);
+            await KitSockets.ConnectAsync(connection._client, server.Endpoint, cancellationToken).ConfigureAwait(false);
             connection._input = new BufferedStream(connection._client.GetStream());
             if ((server.User ?? server.Password) is not null)
             {

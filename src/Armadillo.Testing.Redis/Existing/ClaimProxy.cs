@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
+using Armadillo.Testing.ForeignServers;
 using Armadillo.Testing.Redis.Protocol;
 
 namespace Armadillo.Testing.Redis.Existing;
@@ -71,7 +72,7 @@ internal sealed class ClaimProxy : IAsyncDisposable
         try
         {
             client.NoDelay = true;
-            await server.ConnectAsync(_server.IdnHost, _server.Port, ended.Token).ConfigureAwait(false);
+            await KitSockets.ConnectAsync(server, _server, ended.Token).ConfigureAwait(false);
             var (clientStream, serverStream) = (client.GetStream(), server.GetStream());
             var replies = serverStream.CopyToAsync(clientStream, ended.Token);
             var commands = ForwardCommandsAsync(clientStream, serverStream, ended.Token);

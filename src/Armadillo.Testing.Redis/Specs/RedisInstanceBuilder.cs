@@ -51,6 +51,7 @@ internal static partial class RedisInstanceBuilder
         var address = ExistingAddress.Parse(spec.ExistingServer, settings.Password);
         return InstanceSpec.ForExternal(spec.Name, spec.Name, address.Endpoint) with
         {
+            IsBehindProxy = true,
             CreateProtocol = static () => new RedisProtocol(),
 
             // The level follows the process, the date and the time. An asterisk marks a notice.

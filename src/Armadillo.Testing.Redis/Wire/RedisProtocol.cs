@@ -16,6 +16,7 @@ public sealed class RedisProtocol : IWireProtocol
     {
         ProductName = "Redis",
         DefaultPort = 6379,
+        DefaultSockets = ["redis.sock", "redis-server.sock"],
         Schemes = ["redis", "rediss"],
         IsConnectionString = static keywords => keywords.ContainsKey("abortConnect") || keywords.ContainsKey("defaultDatabase")
             || keywords.ContainsKey("allowAdmin") || keywords.ContainsKey("syncTimeout"),

@@ -11,22 +11,22 @@ internal sealed class ApplicationSettings
     /// <summary>In the order of their priority in ASP.NET Core. Workers read only the first.</summary>
     private static readonly string[] _environmentVariables = ["DOTNET_ENVIRONMENT", "ASPNETCORE_ENVIRONMENT"];
 
-    /// <param name="contentDirectory">Where its settings files are.</param>
+    /// <param name="project">The application.</param>
     /// <param name="arguments">The arguments of its spec.</param>
     /// <param name="variables">The variables of its spec.</param>
     public ApplicationSettings(
-        string contentDirectory, IReadOnlyList<string> arguments, IEnumerable<KeyValuePair<string, string>> variables)
+        ApplicationProject project, IReadOnlyList<string> arguments, IEnumerable<KeyValuePair<string, string>> variables)
     {
         EnvironmentName = FindInArguments(arguments)
             ?? FindEnvironment(variables)
             ?? _environmentVariables.Select(Environment.GetEnvironmentVariable).FirstOrDefault(name => !string.IsNullOrEmpty(name))
             ?? Default;
-        Configuration = Read(contentDirectory, EnvironmentName);
+        Configuration = Read(project, EnvironmentName);
     }
 
     public string EnvironmentName { get; }
 
-    /// <summary>The content of its settings files; empty when one is invalid, which the application reports better.</summary>
+    /// <summary>The content of its settings files and user secrets; empty when one is invalid, which the application reports better.</summary>
     public IConfigurationRoot Configuration { get; }
 
     /// <summary>Adds the variables for the environment that are missing, so that web applications and workers get the same one.</summary>
@@ -67,13 +67,18 @@ internal sealed class ApplicationSettings
             .LastOrDefault(name => name is not null);
     }
 
-    private static IConfigurationRoot Read(string directory, string environmentName)
+    private static IConfigurationRoot Read(ApplicationProject project, string environmentName)
     {
         var configuration = new ConfigurationBuilder();
         string[] names = ["appsettings.json", $"appsettings.{environmentName}.json"];
-        foreach (var file in names.Select(name => Path.Combine(directory, name)).Where(File.Exists))
+        foreach (var file in names.Select(name => Path.Combine(project.ContentDirectory, name)).Where(File.Exists))
         {
             configuration.AddJsonFile(file);
+        }
+
+        if (project.UserSecretsId is { } id && environmentName.Equals(Default, StringComparison.OrdinalIgnoreCase))
+        {
+            configuration.AddUserSecrets(id);
         }
 
         try

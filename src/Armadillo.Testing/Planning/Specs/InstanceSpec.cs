@@ -109,8 +109,8 @@ public sealed record InstanceSpec
     public Func<PlanContext, string?>? DescribeProduct { get; init; }
 
     /// <summary>
-    /// For kits: whether failure points can select the requests of tests to its first port without <c>[ObserveConnections]</c>. The kit's
-    /// clients must then use <c>FindFailurePointLink</c>. Default: false.
+    /// For kits: whether it is an entry point of a deployment, at whose first port failure points, recordings and sweeps see the tests
+    /// without <c>[ObserveConnections]</c>. The kit's clients must then use <c>FindFailurePointLink</c>. Default: false.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool AllowsClientLink { get; init; }
@@ -229,6 +229,13 @@ public sealed record InstanceSpec
 
     /// <summary>Whether a startup hook makes failure points of its activities.</summary>
     internal bool ObservesActivities { get; init; }
+
+    /// <summary>
+    /// For kits: whether clients may reach this existing server only through <see cref="IServerLease.ProxyEndpoint"/>. Its own address then
+    /// counts as a foreign server, so the kit must connect with <c>KitSockets</c>. Default: false.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool IsBehindProxy { get; init; }
 
     /// <summary>Lists the settings of a .NET application that can load the startup hook; null for any other instance.</summary>
     internal Func<IEnumerable<ApplicationSetting>>? ListSettings { get; init; }

@@ -8,15 +8,15 @@ internal static class TopologyPorts
     private static readonly ConcurrentDictionary<int, WeakReference<Topology>> _topologies = [];
     private static readonly ConcurrentDictionary<Uri, bool> _existingServers = [];
 
-    /// <summary>The addresses of the servers that topologies have used without starting them.</summary>
+    /// <summary>The addresses at which clients reach the servers that topologies have used without starting them.</summary>
     public static ICollection<Uri> ExistingServers => _existingServers.Keys;
 
     /// <summary>Notes the existing servers of a spec. The library connects to them while it plans the topology.</summary>
     public static void AddExistingServers(TopologySpec spec)
     {
-        foreach (var server in spec.Instances.Select(instance => instance.External).OfType<ExternalServer>())
+        foreach (var instance in spec.Instances.Where(instance => instance is { External: not null, IsBehindProxy: false }))
         {
-            _existingServers[server.Endpoint] = true;
+            _existingServers[instance.External!.Endpoint] = true;
         }
     }
 
@@ -35,6 +35,10 @@ internal static class TopologyPorts
         var linkPorts = allocation.ClientPorts.Concat(allocation.PeerPorts).Except(allocation.Ports);
         return linkPorts.Concat(instance.Plan.Spec.External is null ? allocation.Ports : []).Select(port => port.Value);
     }
+
+    /// <summary>Returns whether a Unix socket lies in the directory of a topology.</summary>
+    public static bool HasSocket(string path) => _topologies.Values.Any(reference => reference.TryGetTarget(out var topology)
+        && path.StartsWith(topology.Workspace.Directory, StringComparison.Ordinal));
 
     public static bool WasUsed(int port) => _topologies.ContainsKey(port);
 

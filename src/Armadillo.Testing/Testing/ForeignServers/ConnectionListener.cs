@@ -64,7 +64,7 @@ internal static class ConnectionListener
     {
         var connecting = _connecting;
         _connecting = null;
-        if (connecting is { } address && FindRefusal(address) is { } refusal)
+        if (connecting is { } address && !KitSockets.IsConnecting && FindRefusal(address) is { } refusal)
         {
             // Every driver expects this type, also on its own threads.
             throw HookBoundary.AsRefusal(new SocketException((int)SocketError.ConnectionRefused, refusal));
@@ -75,8 +75,11 @@ internal static class ConnectionListener
 
     private static string? FindRefusal(HostAndPort address) => HookBoundary.Get(
         Purpose,
-        () => ApplicationWatch.Current?.Check(new ObservedConnection(address, Driver: null)) ?? ForeignServerGuard.Check(address),
+        () => AskApplication(address) ?? ForeignServerGuard.Check(address),
         fallback: $"A connection to {address} was refused, because the library could not check whether it leads to a foreign server.");
+
+    private static string? AskApplication(HostAndPort address) =>
+        address.IsPath ? null : ApplicationWatch.Current?.Check(new ObservedConnection(address, Driver: null));
 
     private static ActivitySamplingResult SampleDriver(ref ActivityCreationOptions<ActivityContext> options)
     {

@@ -22,7 +22,7 @@ internal sealed class FixtureGuard : IDisposable
     public IReadOnlyList<ServerAddressing> Products => _products;
 
     public IEnumerable<HostAndPort> AllowedAddresses =>
-        _allowed.Select(HostAndPort.Parse).OfType<HostAndPort>().Where(address => address.Port is not null);
+        _allowed.Select(HostAndPort.Parse).OfType<HostAndPort>().Where(address => address.Port is not null || address.IsPath);
 
     /// <summary>Begins to guard a topology that is about to start.</summary>
     /// <returns>The spec, whose applications carry the same rule into their processes.</returns>
@@ -58,6 +58,8 @@ internal sealed class FixtureGuard : IDisposable
 
     public bool IsUsedBy(object? test) => TestBed.Reports.HasTest(test);
 
+    public bool Provides(string product) => Array.Exists(_products, own => own.ProductName == product);
+
     /// <summary>Returns whether the fixture allows the value of a key, or of a section that contains the key.</summary>
     public bool AllowsKey(string key) =>
         _allowed.Exists(section => $"{key}:".StartsWith($"{section}:", StringComparison.OrdinalIgnoreCase));
@@ -66,18 +68,23 @@ internal sealed class FixtureGuard : IDisposable
         AllowedAddresses.Any(allowed => allowed.Admits(address)) || _applications.Exists(application => application.Allows(address));
 
     /// <summary>Returns why an address that no topology has, and no fixture allows, is refused; null if it concerns no product.</summary>
-    public string? FindRefusal(HostAndPort address)
+    public RefusedConnection? FindRefusal(HostAndPort address)
     {
         foreach (var application in _applications)
         {
             if (application.FindConfigured(address) is var (server, value))
             {
-                return Describe(server.Product!, $"{address}", application.DescribeSource(server, value));
+                return Refuse(server.Product!, application.DescribeSource(server, value));
             }
         }
 
-        var usual = Array.Find(_products, product => product.DefaultPort == address.Port);
-        return usual is null ? null : Describe(usual, $"{address}", advice: null);
+        return Array.Find(_products, IsDefault) is { } usual ? Refuse(usual, advice: null) : null;
+
+        bool IsDefault(ServerAddressing product) =>
+            address.IsPath ? product.DefaultSockets.Contains(Path.GetFileName(address.Host)) : product.DefaultPort == address.Port;
+
+        RefusedConnection Refuse(ServerAddressing product, string? advice) =>
+            new(product.ProductName, address, Describe(product, $"{address}", advice));
     }
 
     /// <summary>Returns the message of a refusal.</summary>

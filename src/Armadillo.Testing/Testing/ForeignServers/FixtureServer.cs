@@ -70,12 +70,8 @@ internal sealed class FixtureServer
         }
 
         var endpoint = plan.Spec.External is null ? plan.Endpoint : plan.ClientEndpoint;
-        return IsAddressOf(endpoint)
-            || (plan.Lease?.ProxyEndpoint is not null && IsAddressOf(plan.Spec.External?.Endpoint))
+        return (endpoint is not null && new HostAndPort(endpoint.IdnHost, endpoint.Port).LeadsTo(address, defaultPort: null))
             || address.Host.StartsWith(instance.Directories.Root, StringComparison.Ordinal);
-
-        bool IsAddressOf(Uri? server) =>
-            server is not null && new HostAndPort(server.IdnHost, server.Port).LeadsTo(address, defaultPort: null);
     }
 
     /// <summary>Returns whether the server has a pooler, and an address leads to the server that it stands in front of.</summary>

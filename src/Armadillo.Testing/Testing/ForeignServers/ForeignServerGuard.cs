@@ -1,20 +1,19 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Runtime.CompilerServices;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.ForeignServers;
 
 /// <summary>
-/// The rule for every socket of the test process. While a fixture provides a product, the default port of that product and the addresses
-/// that applications have configured for it are refused, unless a topology has them or a fixture allows them.
+/// The rule for every socket of the test process. While a fixture provides a product, the default port and socket of that product and the
+/// addresses that applications have configured for it are refused, unless a topology has them or a fixture allows them.
 /// </summary>
 /// <remarks>The state is static because sockets belong to no service container.</remarks>
 internal static class ForeignServerGuard
 {
-    private static readonly ConditionalWeakTable<object, ConcurrentDictionary<string, bool>> _findings = [];
     private static ImmutableList<FixtureGuard> _fixtures = [];
+
+    public static RefusedConnections Refusals { get; } = new();
 
     public static void Add(FixtureGuard fixture)
     {
@@ -25,11 +24,18 @@ internal static class ForeignServerGuard
     public static void Remove(FixtureGuard fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
 
     /// <summary>Returns whether an address belongs to a topology of this process, or to an existing server that one has used.</summary>
-    public static bool IsOfTopology(HostAndPort address) =>
-        TopologyPorts.Find(address.Port!.Value)?.Instances.Any(instance => FixtureServer.IsAt(instance, address)) is true
-        || TopologyPorts.ExistingServers.Any(server => new HostAndPort(server.IdnHost, server.Port).Admits(address));
+    public static bool IsOfTopology(HostAndPort address)
+    {
+        if (address.IsPath)
+        {
+            return TopologyPorts.HasSocket(address.Host);
+        }
 
-    /// <summary>Judges an address to which a socket is about to connect, and keeps a refusal for the calling test.</summary>
+        return TopologyPorts.Find(address.Port!.Value)?.Instances.Any(instance => FixtureServer.IsAt(instance, address)) is true
+            || TopologyPorts.ExistingServers.Any(server => new HostAndPort(server.IdnHost, server.Port).Admits(address));
+    }
+
+    /// <summary>Judges an address to which a socket is about to connect, and keeps a refusal for the tests.</summary>
     /// <returns>The reason for the refusal; null if the socket may connect.</returns>
     public static string? Check(HostAndPort address)
     {
@@ -42,32 +48,25 @@ internal static class ForeignServerGuard
         var test = LocalFailurePoints.Current?.RunningTest;
         foreach (var fixture in fixtures.OrderByDescending(fixture => fixture.IsUsedBy(test)))
         {
-            if (fixture.FindRefusal(address) is { } refusal)
+            if (fixture.FindRefusal(address) is not { } refusal)
             {
-                Report(refusal, address, fixture, test);
-                return refusal;
+                continue;
             }
+
+            // Without a server at the address, the refusal changes nothing.
+            if (!address.IsClosed())
+            {
+                Refusals.Add(refusal, test);
+                if (test is null)
+                {
+                    // No test may follow, as after a failed start.
+                    fixture.Warn(refusal.Message);
+                }
+            }
+
+            return refusal.Message;
         }
 
         return null;
-    }
-
-    /// <summary>Returns the refusals of a test's own code, once. They fail the test, because a driver may hide them.</summary>
-    public static ICollection<string> TakeFindings(object test) => _findings.Remove(test, out var findings) ? findings.Keys : [];
-
-    /// <summary>No other test is blamed: a client that an earlier test has created may keep connecting for the rest of the run.</summary>
-    private static void Report(string refusal, HostAndPort address, FixtureGuard fixture, object? test)
-    {
-        // Without a server at the address, the refusal changes nothing.
-        if (address.IsClosed())
-        {
-            return;
-        }
-
-        fixture.Warn(refusal);
-        if (test is not null)
-        {
-            _findings.GetOrAdd(test, static _ => [])[refusal] = true;
-        }
     }
 }

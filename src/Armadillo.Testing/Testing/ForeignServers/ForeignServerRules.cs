@@ -62,7 +62,8 @@ internal sealed class ForeignServerRules(
         foreach (var address in read.Value.Addresses.Select(address => address with { Port = address.Port ?? product.DefaultPort }))
         {
             // A variable may still hold the address of another fixture. Only a connection to that address does harm.
-            if (IsOwn(address) || FindTopology(address) is not null)
+            var isOtherDatabase = topology.Instances.Any(instance => read.Value.NamesOtherDatabase(instance.Plan.Spec, instance.Access));
+            if (!isOtherDatabase && (IsOwn(address) || FindTopology(address) is not null))
             {
                 continue;
             }
@@ -70,8 +71,9 @@ internal sealed class ForeignServerRules(
             // An allowed key does not excuse another key, which may name another database on the same server.
             if (!FindValues(ListValues(), address).Exists(value => value.Origin == ValueOrigin.AllowedAddress))
             {
-                return new ForeignUse($"The application reads {read.Key}, which leads to {product.ProductName} at {address}, "
-                    + $"and not to a server of {fixture}. {DescribeReplacement(server, read)}");
+                var (target, own) = isOtherDatabase ? ($"the database {read.Value.Database}", "that") : (product.ProductName, "a server");
+                return new ForeignUse($"The application reads {read.Key}, which leads to {target} at {address}, "
+                    + $"and not to {own} of {fixture}. {DescribeReplacement(server, read)}");
             }
         }
 

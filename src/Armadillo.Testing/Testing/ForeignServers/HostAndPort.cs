@@ -14,6 +14,9 @@ internal readonly record struct HostAndPort(string Host, int? Port)
     public bool IsLoopback => Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
         || (IPAddress.TryParse(Host, out var address) && IPAddress.IsLoopback(address));
 
+    /// <summary>Whether it is a Unix socket, or a configured directory with one.</summary>
+    public bool IsPath => Host.StartsWith('/');
+
     private bool IsName => !IPAddress.TryParse(Host, out _);
 
     /// <summary>Reads <c>host</c> or <c>host:port</c>. Returns null for any other text.</summary>
@@ -39,7 +42,12 @@ internal readonly record struct HostAndPort(string Host, int? Port)
     /// <remarks>A socket shows only an IP address, and a name may have others each time. So a remote name matches any remote IP.</remarks>
     public bool LeadsTo(HostAndPort used, int? defaultPort)
     {
-        if ((Port ?? defaultPort) != used.Port)
+        if (used.IsPath)
+        {
+            return Host == used.Host || IsDirectoryOf(used.Host);
+        }
+
+        if (IsPath || (Port ?? defaultPort) != used.Port)
         {
             return false;
         }
@@ -59,6 +67,11 @@ internal readonly record struct HostAndPort(string Host, int? Port)
     /// <summary>Returns whether the address is known to be on this machine, with nothing that listens there.</summary>
     public bool IsClosed()
     {
+        if (IsPath)
+        {
+            return !Path.Exists(Host);
+        }
+
         try
         {
             var port = Port;
@@ -71,7 +84,19 @@ internal readonly record struct HostAndPort(string Host, int? Port)
         }
     }
 
-    public override string ToString() => Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
+    public override string ToString()
+    {
+        if (IsPath)
+        {
+            return Host;
+        }
+
+        return Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
+    }
+
+    /// <summary>Some drivers take a directory, in which the name of the socket ends with the port.</summary>
+    private bool IsDirectoryOf(string socket) => Path.GetDirectoryName(socket) == Path.TrimEndingDirectorySeparator(Host)
+        && ParsePort(Path.GetExtension(socket).TrimStart('.')) is { } port && (Port ?? port) == port;
 
     private bool ResolvesToLoopback()
     {

@@ -1,18 +1,19 @@
 using System.Globalization;
+using System.IO.Enumeration;
 
 namespace Armadillo.Testing.ForeignServers;
 
 /// <summary>Allows or refuses an address in the process of an application. The first rule that matches decides.</summary>
 /// <remarks>The startup hook compiles this file too. It reads the rules from a file beside itself, one on each line.</remarks>
-/// <param name="Address">The address. Its host may be <see cref="AnyHost"/>.</param>
-/// <param name="Refusal">The message, in which <see cref="UsedAddress"/> stands for the address; empty if the address is allowed.</param>
-internal sealed record ProcessRule(HostAndPort Address, string Refusal = "")
+/// <param name="Address">The address. In its host, <see cref="AnyText"/> is a wildcard.</param>
+/// <param name="Message">Why it is refused, with <see cref="UsedAddress"/> for the address; empty if the address is allowed.</param>
+internal sealed record ProcessRule(HostAndPort Address, string Message = "")
 {
     public const string FileName = "armadillo-startup-hook.rules";
-    public const string AnyHost = "*";
+    public const string AnyText = "*";
     public const string UsedAddress = "{address}";
 
-    public bool IsRefusal => Refusal.Length > 0;
+    public bool IsRefusal => Message.Length > 0;
 
     public static ProcessRule Parse(string line)
     {
@@ -22,14 +23,14 @@ internal sealed record ProcessRule(HostAndPort Address, string Refusal = "")
 
     public bool Matches(HostAndPort used)
     {
-        if (Address.Host == AnyHost)
+        if (Address.Host.Contains(AnyText, StringComparison.Ordinal))
         {
-            return Address.Port == used.Port;
+            return Address.Port == used.Port && FileSystemName.MatchesSimpleExpression(Address.Host, used.Host);
         }
 
         return IsRefusal ? Address.LeadsTo(used, defaultPort: null) : Address.Admits(used);
     }
 
     public string Format() =>
-        string.Create(CultureInfo.InvariantCulture, $"{Uri.EscapeDataString(Address.Host)} {Address.Port} {Uri.EscapeDataString(Refusal)}");
+        string.Create(CultureInfo.InvariantCulture, $"{Uri.EscapeDataString(Address.Host)} {Address.Port} {Uri.EscapeDataString(Message)}");
 }

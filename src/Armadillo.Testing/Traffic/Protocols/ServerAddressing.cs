@@ -12,6 +12,9 @@ public sealed class ServerAddressing
     /// <summary>The port that drivers use for an address without a port.</summary>
     public required int DefaultPort { get; init; }
 
+    /// <summary>The file names of the Unix socket of an installed server. Default: none.</summary>
+    public IReadOnlyList<string> DefaultSockets { get; init; } = [];
+
     /// <summary>The URL schemes that belong to the product. Default: none.</summary>
     public IReadOnlyList<string> Schemes { get; init; } = [];
 

@@ -19,6 +19,20 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_fixture_that_nobody_disposes_leaves_no_directory()
+    {
+        string directory;
+        await using (var run = new AssemblyRun(static _ => { }))
+        {
+            using var entered = run.Enter();
+            directory = (await StartAsync(Sleeper("only"))).Topology.Workspace.Directory;
+            Assert.True(Directory.Exists(directory));
+        }
+
+        Assert.False(Directory.Exists(directory));
+    }
+
+    [Fact]
     public async Task Only_one_test_at_a_time_uses_a_topology()
     {
         using var entered = _run.Enter();

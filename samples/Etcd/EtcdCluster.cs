@@ -1,6 +1,5 @@
 namespace Etcd;
 
-[AllowLinkFaults]
 public sealed class EtcdCluster() : SystemFixture(
     new ServerSpec(
         "etcd", "--name", "{name}", "--data-dir", "{data}", "--pre-vote",

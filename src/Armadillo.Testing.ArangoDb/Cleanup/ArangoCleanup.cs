@@ -53,7 +53,7 @@ internal sealed class ArangoCleanup(KitServers<ArangoTopology> topologies) : ITe
 
                 break;
             case ArangoAgency agency:
-                await agency.Agency.WaitForLeaderAsync(null, cancellationToken).ConfigureAwait(false);
+                await agency.DirectAgency.WaitForLeaderAsync(null, cancellationToken).ConfigureAwait(false);
                 break;
         }
     }

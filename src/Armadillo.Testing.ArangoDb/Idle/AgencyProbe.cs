@@ -17,7 +17,7 @@ internal sealed class AgencyProbe(ArangoAgency arango) : ActivityProbe
             return;
         }
 
-        var store = await AgencyKeys.ReadStoreAsync(arango.Agency, cancellationToken).ConfigureAwait(false);
+        var store = await AgencyKeys.ReadStoreAsync(arango.DirectAgency, cancellationToken).ConfigureAwait(false);
         _writtenKeys.Update(_keys.ListValues(store).DistinctBy(key => key.Path).ToDictionary());
         _writtenKeys.AddTo(sample);
     }

@@ -240,12 +240,10 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
     /// <summary>Clients that ask for the addresses of coordinators must not get those meant for other instances.</summary>
     private StartupOptions AddAdvertisedEndpoint(PlanContext context, StartupOptions options)
     {
-        // A link that only tests have exists for their failure points, which these clients must hit too.
         var self = context.Self;
-        var port = context.ObservesConnections || self.PeerPort == self.Port ? self.ClientPort : self.Port;
-        return port == self.PeerPort && self.AdvertisedAddress == self.Address
+        return self.ClientPort == self.PeerPort && self.AdvertisedAddress == self.Address
             ? options
-            : options.With("cluster.my-advertised-endpoint", FormatEndpoint(port, self.AdvertisedAddress));
+            : options.With("cluster.my-advertised-endpoint", FormatEndpoint(self.ClientPort, self.AdvertisedAddress));
     }
 
     private StartupOptions AddJavaScriptOptions(PlanContext context, StartupOptions options) => _files.Value.AddTo(options)

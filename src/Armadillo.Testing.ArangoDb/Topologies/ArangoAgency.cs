@@ -16,7 +16,7 @@ public sealed class ArangoAgency : ArangoTopology
         : base(topology, time, spec)
     {
         Agents = GetServersByRole(ArangoRole.Agent);
-        InjectedAgency = new AgencyClient(Topology, Agents, Changes, Spec.AgencyTimeout, time, isForTests: true);
+        Agency = new AgencyClient(Topology, Agents, Changes, Spec.AgencyTimeout, time, isForTests: true);
         DirectAgency = new AgencyClient(Topology, Agents, Changes, Spec.AgencyTimeout, time);
         TestMarkWriter.Start(topology, DirectAgency);
     }
@@ -25,13 +25,8 @@ public sealed class ArangoAgency : ArangoTopology
     public IReadOnlyList<ArangoServer> Agents { get; }
 
     /// <summary>Reads, writes and watches the agency.</summary>
-    /// <remarks>
-    /// With <c>[ObserveConnections]</c> or link faults, it bypasses failure points, so that a test can arrange and check data with it.
-    /// </remarks>
-    public IAgency Agency => Topology.Plan.Spec.AllowLinkFaults ? DirectAgency : InjectedAgency;
-
-    /// <summary>The client that a constructor gets, which always hits failure points.</summary>
-    internal IAgency InjectedAgency { get; }
+    /// <remarks>Failure points, recordings and sweeps see its requests.</remarks>
+    public IAgency Agency { get; }
 
     /// <summary>The client for the library's own work, which never hits a failure point.</summary>
     internal IAgency DirectAgency { get; }

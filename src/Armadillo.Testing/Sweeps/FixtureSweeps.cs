@@ -41,7 +41,7 @@ internal static class FixtureSweeps
         var rules = GetRules(invariant, ToRules(options), nameof(options));
         var host = CreateHost(
             fixture, options.OtherFixtures, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
-        var (spec, isObserved) = (application.Plan.Spec, host.Topology.Plan.Spec.ObservesConnections);
+        var (spec, isObserved) = (application.Plan.Spec, host.Topology.Parts.ObservedLinks is not null);
         if (!isObserved && !spec.HasFailurePoints)
         {
             throw new InvalidOperationException(
@@ -199,7 +199,7 @@ internal static class FixtureSweeps
         ArgumentNullException.ThrowIfNull(others);
         var fixtures = others.Prepend(fixture).DistinctBy(member => member.Topology).ToList();
         var servers = new SweptServers(fixtures.ConvertAll(member => new SweptFixture(member.Topology, member.GetType().Name)));
-        var unobserved = fixtures.Find(member => !member.Topology.Plan.Spec.ObservesConnections) ?? fixture;
+        var unobserved = fixtures.Find(member => member.Topology.Parts.ObservedLinks is null) ?? fixture;
         var write = output ?? ((ITopologyFixture)fixture).TestBed!.Reports.WriteToTests;
         return new SweepHost(servers, token => ResetAsync(fixtures, token), write, cancellationToken)
         {

@@ -203,9 +203,9 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
 
             Assert.Equal(real, await WriteAsync(leader, """[[{"/locks/a":1},{"/locks/a":{"oldEmpty":true}}]]"""));
             Assert.Equal(HttpStatusCode.ServiceUnavailable, (await WriteAsync(leader, """[[{"/locks/a":1}]]""")).Status);
-            await agents.Agency.WriteAsync([((AgencyPath)"locks/a").Set(1)]);
+            await ((ArangoAgency)agents.GetServer<ArangoTopology>()).DirectAgency.WriteAsync([((AgencyPath)"locks/a").Set(1)]);
             Assert.Equal(1, await any.CountHitsAsync());
-            await agents.Agency.WriteAsync([((AgencyPath)"locks").Delete()]);
+            await ((ArangoAgency)agents.GetServer<ArangoTopology>()).DirectAgency.WriteAsync([((AgencyPath)"locks").Delete()]);
         });
 
         static async Task<(HttpStatusCode Status, string Body)> WriteAsync(HttpClient client, string body)

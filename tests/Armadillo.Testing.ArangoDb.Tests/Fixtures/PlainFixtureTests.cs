@@ -17,7 +17,7 @@ public sealed class PlainFixtureTests
     [Fact]
     public async Task The_own_clients_hit_a_point_although_the_addresses_are_direct()
     {
-        await using var tests = new TestSeries<OneServer>(() => new());
+        await using var tests = new TestSeries<WithPreferredPort>(() => new());
 
         var output = await tests.RunAsync(async () =>
         {
@@ -49,7 +49,7 @@ public sealed class PlainFixtureTests
 
     [Fact]
     [Slow]
-    public async Task A_driver_hits_a_point_at_a_discovered_endpoint_if_a_class_asks_for_the_points()
+    public async Task A_driver_hits_a_point_at_a_discovered_endpoint_and_is_recorded_without_an_attribute()
     {
         await using var tests = new TestSeries<Cluster>(() => new());
         var cluster = tests.Fixture;
@@ -62,6 +62,8 @@ public sealed class PlainFixtureTests
             using var driver = new HttpClient(new SocketsHttpHandler { UseProxy = false });
 
             Assert.Equal(HttpStatusCode.ServiceUnavailable, (await driver.GetAsync($"http://{address}/_api/collection")).StatusCode);
+            var recording = await cluster.RecordRequestsAsync(() => driver.GetAsync($"http://{address}/_api/collection"));
+            recording.AssertExactly(1, Requests.Any);
             Assert.Contains(address, cluster.ConnectionString, StringComparison.Ordinal);
             Assert.All(cluster.Servers, server => Assert.Equal(server.Endpoint, server.Instance.PeerEndpoint));
         });
@@ -69,7 +71,7 @@ public sealed class PlainFixtureTests
 
     [Fact]
     [Slow]
-    public async Task The_client_of_an_agency_hits_a_point()
+    public async Task The_client_of_an_agency_hits_a_point_and_is_recorded()
     {
         await using var tests = new TestSeries<AgencyFixture>(() => new() { InitialSpec = Lab.Agency });
         AgencyPath owner = "locks/printer";
@@ -81,6 +83,8 @@ public sealed class PlainFixtureTests
             Assert.True(await tests.Fixture.Agency.WriteAsync([owner.Set("ann")], [owner.IsAbsent()]));
             Assert.True(await tests.Fixture.Agency.WriteAsync([owner.Set("bob")]));
             Assert.False(await tests.Fixture.Agency.WriteAsync([owner.Set("eve")], [owner.Is("bob")]));
+            var recording = await tests.Fixture.RecordRequestsAsync(() => tests.Fixture.Agency.WriteAsync([owner.Delete()]));
+            recording.AssertExactly(1, Requests.Writing("locks/*"));
         });
     }
 
@@ -193,8 +197,6 @@ public sealed class PlainFixtureTests
     public void A_response_may_be_deeper_than_its_deepest_document() =>
         Assert.NotNull(new ArangoResponse(201, new string('[', 70) + new string(']', 70), null).Json);
 
-    internal sealed record AsksForPoints(Cluster Cluster, WarmCluster Warm, IFailurePoints Points);
-
     [ObserveConnections]
     internal sealed record ObservingClass(OfObservingClass Fixture);
 
@@ -208,6 +210,16 @@ public sealed class PlainFixtureTests
 
         protected override void ConfigureServices(IServiceCollection services) =>
             services.AddArmadilloConfiguration(new ConfigurationBuilder().AddInMemoryCollection(Settings).Build(), "the test");
+    }
+
+    /// <summary>A port that the user has chosen gets no link.</summary>
+    internal sealed class WithPreferredPort : OneServer
+    {
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => base.Configure(spec) with
+        {
+            Adjust = topology =>
+                topology.ReplaceInstances(server => server with { Ports = [server.Ports[0] with { PreferredNumber = 28529 }] }),
+        };
     }
 
     internal sealed class Cluster : ClusterFixture

@@ -20,7 +20,7 @@ public sealed class ClusterIsolationTests : IAsyncLifetime
         Assert.Equal(
             $"tcp://{victim.Instance.PeerEndpoint!.Authority}", (await cluster.GetHealthAsync()).Single(r => r.Id == victim.Id).Endpoint);
         var endpoints = (await coordinator.GetAsync("/_api/cluster/endpoints"))["endpoints"]!.AsArray();
-        Assert.Equal($"tcp://{coordinator.Endpoint.Authority}", endpoints.Single()!["endpoint"]!.ToString());
+        Assert.Equal($"tcp://{coordinator.ClientEndpoint.Authority}", endpoints.Single()!["endpoint"]!.ToString());
 
         await using (await cluster.Faults.IsolateAsync(victim))
         {
@@ -53,7 +53,7 @@ public sealed class ClusterIsolationTests : IAsyncLifetime
             Assert.Contains($"--cluster.agency-endpoint={Linked(agent)}", instance.Arguments);
         }
 
-        Assert.Contains($"--cluster.my-advertised-endpoint={Direct(coordinator)}", coordinator.Arguments);
+        Assert.Contains($"--cluster.my-advertised-endpoint=tcp://127.0.0.1:{coordinator.Allocation.ClientPort}", coordinator.Arguments);
         Assert.DoesNotContain(dbServer.Arguments, a => a.StartsWith("--cluster.my-advertised-endpoint", StringComparison.Ordinal));
     }
 

@@ -233,7 +233,6 @@ public sealed class ObservedShop : IAsyncLifetime
         return (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>())!;
     }
 
-    [ObserveConnections]
     private sealed class Observed : SingleServerFixture
     {
         protected override SingleServerSpec Configure(SingleServerSpec spec) =>

@@ -68,7 +68,6 @@ public sealed class RecordingTests
         Assert.Contains("[ObserveConnections]", failure.Message, StringComparison.Ordinal);
     }
 
-    [ObserveConnections]
     private sealed class ObservedCluster : ClusterFixture
     {
         protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1 };

@@ -4,7 +4,6 @@ using Armadillo.Testing.MongoDb;
 namespace Examples.MongoDb.Replicas;
 
 #region docs/servers/mongodb.md
-[AllowLinkFaults]
 public sealed class ReplicaSet : MongoDbFixture
 {
     protected override MongoDbSpec Configure(MongoDbSpec spec) => spec with { Members = 3 };

@@ -5,7 +5,6 @@ using Npgsql;
 namespace Examples.Postgres.Faults;
 
 #region docs/faults/faults.md
-[AllowLinkFaults]
 public sealed class Till() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE sales (id int)"));
 
 public sealed class LostResponseTests(Till till, IFaults faults) : IClassFixture<Till>

@@ -53,8 +53,8 @@ public sealed class LifecycleOptions
     /// <inheritdoc cref="TopologySpec.ObservesClients"/>
     internal bool ObservesClients { get; set; }
 
-    /// <summary>Whether all connections pass links.</summary>
-    internal bool LinksAllConnections => AllowLinkFaults || ObserveConnections;
+    /// <summary>Whether a test class asks for <see cref="IFaults"/>, so that a topology gets links if it can have them.</summary>
+    internal bool OffersFaults { get; set; }
 
     /// <summary>
     /// Whether the data directory of each server process is on a separate disk that a test can fill. The disk is a tmpfs, so the data
@@ -80,12 +80,16 @@ public sealed class LifecycleOptions
         && MaxMemory is null or > 0 && MaxProcessors is null or > 0;
 
     private bool ChangesSpecs => StartTimeout is not null || StartRetries is not null || HealthInterval is not null
-        || GracePeriod is not null || Wrapper != ServerWrapper.None || CaptureTraffic || LinksAllConnections || ObservesClients;
+        || GracePeriod is not null || Wrapper != ServerWrapper.None || CaptureTraffic || AllowLinkFaults || ObserveConnections
+        || ObservesClients || OffersFaults;
+
+    internal bool LinksAllConnectionsOf(TopologySpec spec) =>
+        spec.AllowLinkFaults || AllowLinkFaults || ObserveConnections || (OffersFaults && spec.CanHaveLinks);
 
     /// <summary>Returns the spec with every value that is set here applied to it.</summary>
     internal TopologySpec ApplyTo(TopologySpec spec) => !ChangesSpecs ? spec : spec with
     {
-        AllowLinkFaults = spec.AllowLinkFaults || LinksAllConnections,
+        AllowLinkFaults = LinksAllConnectionsOf(spec),
         ObservesConnections = spec.ObservesConnections || ObserveConnections,
         ObservesClients = ObservesClients,
         StartTimeout = StartTimeout is { } timeout && timeout * spec.Instances.Count > spec.StartTimeout ? timeout * spec.Instances.Count : spec.StartTimeout,

@@ -64,6 +64,10 @@ public sealed record TopologySpec
     /// <summary>Whether tests get the address of an observed link for each instance that <see cref="CanLinkClients"/>.</summary>
     internal bool ObservesClients { get; init; }
 
+    /// <summary>Whether the servers listen at the address to which links forward.</summary>
+    internal bool CanHaveLinks =>
+        ListenAddress == "127.0.0.1" && Instances.All(instance => instance.ListenAddress is null or "127.0.0.1" or "0.0.0.0");
+
     internal bool CanLinkClients(InstanceSpec instance) =>
         instance is { AllowsClientLink: true, IsLaunched: true, Ports.Count: > 0 } && ListenAddress == "127.0.0.1";
 

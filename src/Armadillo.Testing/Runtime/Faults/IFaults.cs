@@ -9,7 +9,8 @@ namespace Armadillo.Testing;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Faults of links and connections require <c>[AllowLinkFaults]</c> on the fixture, or <see cref="TopologySpec.AllowLinkFaults"/>.
+/// A test class that asks for this type gets servers with links, which the faults of connections need. Other code needs
+/// <c>[AllowLinkFaults]</c> on the fixture, or <see cref="TopologySpec.AllowLinkFaults"/>.
 /// </para>
 /// <para>
 /// The methods that take two instances or sides, and <see cref="IsolateAsync"/>, affect the links between instances and require Linux. A

@@ -284,8 +284,9 @@ internal sealed partial class TopologyFaults : IFaults
         }
 
         var links = _links ?? throw new InvalidOperationException(
-            $"The instances of topology '{_host.Spec.Name}' are reached directly. Put [AllowLinkFaults] on the class of the fixture, "
-            + "or set the property AllowLinkFaults of its spec to true, so that their connections can be disturbed.");
+            $"The instances of topology '{_host.Spec.Name}' are reached directly, so their connections cannot be disturbed. Ask for "
+            + "IFaults in the constructor of the test class, put [AllowLinkFaults] on the class of the fixture, or set the property "
+            + "AllowLinkFaults of its spec to true.");
         SharedNetworkFaults.SkipIfUnreachable(_host, request, _host.Warn);
         if (!TopologyLinks.CanIdentifyCallers && request.Scope.Routes.Any(route => route.From is { IsInstance: true }))
         {

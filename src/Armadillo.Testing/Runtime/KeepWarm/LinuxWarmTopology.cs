@@ -93,8 +93,8 @@ internal sealed class LinuxWarmTopology(
         spec.Instances.Any(instance => !instance.IsLaunched) ? "the servers are run by others"
         : spec.Instances.FirstOrDefault(instance => instance.HasFailurePoints) is { } application
             ? $"{application.Name} asks the test process at its failure points"
-        : spec.AllowLinkFaults || services.Topologies.LifecycleOptions.LinksAllConnections
-            ? $"with {nameof(spec.AllowLinkFaults)} the servers communicate through the test process"
+        : services.Topologies.LifecycleOptions.LinksAllConnectionsOf(spec)
+            ? $"with {nameof(spec.AllowLinkFaults)} or {nameof(IFaults)} the servers communicate through the test process"
         : services.Topologies.LifecycleOptions.AllowDiskFaults
             ? $"with {nameof(LifecycleOptions.AllowDiskFaults)} the disks of the servers belong to the test process"
         : spec.Instances.Any(instance => instance.Container?.Network == ContainerNetwork.SharedNamespace)

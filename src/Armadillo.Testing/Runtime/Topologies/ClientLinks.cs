@@ -5,7 +5,7 @@ using Armadillo.Testing.Network;
 namespace Armadillo.Testing.Topologies;
 
 /// <summary>
-/// The links that only failure points at requests need. No instance depends on them, so the servers can outlive the test process.
+/// The links that only clients pass. No instance depends on them, so the servers can outlive the test process.
 /// </summary>
 /// <remarks>
 /// A link whose port is in the plan opens at the start, and every client gets its address. Any other opens for the first failure point,

@@ -114,6 +114,9 @@ internal sealed class TopologyParts : IDisposable
     /// <summary>The links of all connections, or else those of the clients alone.</summary>
     public TopologyLinks? AnyLinks => Links ?? ClientLinks.Links;
 
+    /// <summary>The links, if they read the requests of every client; otherwise null.</summary>
+    public TopologyLinks? ObservedLinks => Plan.Spec.ObservesConnections || ObservesEntryPoints ? AnyLinks : null;
+
     public TopologyFaults Faults { get; }
 
     public HeldFailurePoints HeldFailurePoints { get; } = new();
@@ -129,6 +132,19 @@ internal sealed class TopologyParts : IDisposable
 
     /// <summary>Which server runs, for reports.</summary>
     public string ServerDescription => Plan.Spec.ServerDescription ?? string.Join(", ", Plan.Instances.Select(Describe).Distinct(StringComparer.Ordinal));
+
+    /// <summary>Whether it is one deployment without an application, and each of its entry points has an observed link.</summary>
+    private bool ObservesEntryPoints
+    {
+        get
+        {
+            var plans = Instances.Select(instance => instance.Plan).ToList();
+            var entryPoints = plans.FindAll(plan => Plan.Spec.CanLinkClients(plan.Spec));
+            var isOneDeployment = Plan.Spec.Parts.Count == 1 && plans.TrueForAll(plan => plan.Spec.CreateProtocol is not null);
+            var areLinked = entryPoints.Count > 0 && entryPoints.TrueForAll(plan => plan.Allocation.HasClientLink);
+            return Plan.Spec.ObservesClients && isOneDeployment && areLinked;
+        }
+    }
 
     /// <inheritdoc cref="InstanceHost.SkipIfClientsAreUnseen"/>
     public void SkipIfClientsAreUnseen(Instance server, RequestWatch watch)

@@ -34,7 +34,7 @@ internal sealed class SweptServers
     /// <summary>Returns the servers of some of the topologies, under the same names.</summary>
     public SweptServers Select(IEnumerable<Topology> topologies) => new(_named, [.. topologies]);
 
-    public LinkGroup CreateLinkGroup() => new([.. Topologies.Select(topology => topology.Parts.Links!)]);
+    public LinkGroup CreateLinkGroup() => new([.. Topologies.Select(topology => topology.Parts.AnyLinks!)]);
 
     /// <param name="topology">The topology of a server.</param>
     /// <param name="server">Its name there. Any other name is returned as it is.</param>
@@ -64,7 +64,7 @@ internal sealed class SweptServers
         return Topologies.Count == 1 ? Main : Topologies.FirstOrDefault(HasTarget) ?? Main;
 
         bool HasTarget(Topology topology) =>
-            topology.Parts.Links!.Callers.Endpoints.Any(endpoint => endpoint.Targets.Any(own => own.Port == target.Port));
+            topology.Parts.AnyLinks!.Callers.Endpoints.Any(endpoint => endpoint.Targets.Any(own => own.Port == target.Port));
     }
 
     /// <summary>Lets the links of the other topologies recognize the connections of an application, until the result is disposed.</summary>
@@ -72,7 +72,7 @@ internal sealed class SweptServers
     {
         var name = GetName(application);
         var lookups = Topologies.Where(topology => !topology.Instances.Contains(application))
-            .Select(topology => topology.Parts.Links!.Callers).ToList();
+            .Select(topology => topology.Parts.AnyLinks!.Callers).ToList();
         lookups.ForEach(lookup => lookup.Add(new LinkEndpoint(name, [], () => application.LastProcess, () => application.IsLaunching)));
         return new Disposal(() => lookups.ForEach(lookup => lookup.Remove(name)));
     }

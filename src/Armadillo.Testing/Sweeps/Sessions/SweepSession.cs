@@ -103,7 +103,7 @@ internal sealed class SweepSession : IAsyncDisposable
         foreach (var topology in host.Servers.Topologies)
         {
             topology.Parts.Use.ThrowIfShared("A sweep");
-            if (!topology.Plan.Spec.ObservesConnections || topology.Parts.Links is null)
+            if (topology.Parts.ObservedLinks is null)
             {
                 throw new InvalidOperationException(
                     $"The connections of topology '{topology.Name}' are not observed. {host.AdviceOnObserving}");

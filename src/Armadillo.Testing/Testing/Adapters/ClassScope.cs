@@ -48,7 +48,7 @@ public sealed class ClassScope
         var requesting = sharesFixtures
             ? null
             : assemblyRun.DescribeClass(testClass, arguments.OfType<ITopologyFixture>(), isBeforeTest: false);
-        var classFixtures = sharesFixtures ? null : new FixtureCache(assemblyRun.Services) { Class = requesting };
+        var classFixtures = sharesFixtures ? null : new FixtureCache(assemblyRun.Services) { Class = requesting, OnlyClass = testClass };
         var applications = assemblyRun.ReusedApplications;
         var startedFixtures = classFixtures ?? assemblyRun.SharedFixtures;
         try

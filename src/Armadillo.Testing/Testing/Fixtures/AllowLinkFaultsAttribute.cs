@@ -2,7 +2,7 @@ namespace Armadillo.Testing;
 
 /// <summary>
 /// Routes the connections to the servers of a fixture through links, so that <see cref="IFaults"/> can disturb them: those of the tests
-/// and those between servers. See <see cref="TopologySpec.AllowLinkFaults"/>.
+/// and those between servers. A test class that asks for <see cref="IFaults"/> in its constructor needs no attribute.
 /// </summary>
 /// <remarks>
 /// <list type="bullet">
@@ -10,8 +10,7 @@ namespace Armadillo.Testing;
 /// instances.</description></item>
 /// <item><description>A client that learns addresses from a cluster connects to peer ports. On Linux, its connections still count as test
 /// connections.</description></item>
-/// <item><description>In an ArangoDB cluster, health and agency show the peer ports, and coordinators advertise their direct port to
-/// clients.</description></item>
+/// <item><description>In an ArangoDB cluster, health and agency show the peer ports.</description></item>
 /// </list>
 /// <para>A link adds more latency with hundreds of open connections.</para>
 /// </remarks>

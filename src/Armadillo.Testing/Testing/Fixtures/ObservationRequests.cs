@@ -6,7 +6,7 @@ using Armadillo.Testing.Ownership;
 namespace Armadillo.Testing.Fixtures;
 
 /// <summary>
-/// Reads from attributes and constructors whether the connections of a fixture must be observed. Its servers start before their first
+/// Reads from attributes and constructors whether the connections of a fixture need links. Its servers start before their first
 /// test, so every class that declares the type of the fixture counts, and so does one that declares no fixture.
 /// </summary>
 internal sealed class ObservationRequests(Type fixtureType, AssemblyRun? run)
@@ -22,9 +22,20 @@ internal sealed class ObservationRequests(Type fixtureType, AssemblyRun? run)
     /// <summary>Returns whether a constructor has a parameter.</summary>
     /// <param name="parameterType">The type of the parameter.</param>
     /// <param name="mayShareWith">Returns whether the classes of another fixture count too.</param>
-    public bool AsksFor(Type parameterType, Predicate<Type> mayShareWith)
+    /// <param name="findOnlyClass">Returns the one class that counts, if the fixture can have servers of its own; otherwise null.</param>
+    public bool AsksFor(Type parameterType, Predicate<Type> mayShareWith, Func<Type?> findOnlyClass)
     {
         // The comparison with other fixtures costs more, so it comes last.
+        if (!Any(Asks))
+        {
+            return false;
+        }
+
+        if (findOnlyClass() is { } onlyClass)
+        {
+            return Asks(onlyClass);
+        }
+
         return Any(type => Asks(type) && MayUseFixture(type)) || Any(type => Asks(type) && ListAll(type).Exists(mayShareWith));
 
         bool Asks(Type testClass) => ListParameterTypes(testClass).Contains(parameterType);

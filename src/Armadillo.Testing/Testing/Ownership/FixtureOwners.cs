@@ -22,6 +22,9 @@ internal sealed class FixtureOwners
     /// <summary>The class for which an adapter starts the fixture; null for a fixture of the run, or one that code starts.</summary>
     public RequestingClass? Class { get; set; }
 
+    /// <summary>The class for which alone the fixture was created; null if other classes may get it too.</summary>
+    public Type? OnlyClass { get; set; }
+
     public void AddRun() => _includesRun = true;
 
     public void NoteSupplied() => _isSupplied = true;

@@ -11,6 +11,9 @@ namespace Armadillo.Testing.Fixtures;
 /// <param name="isSharingChosen">Whether a setting asks for shared servers, so that the suite may rely on them.</param>
 internal sealed class EqualFixtures(Type fixture, ITopologySpec spec, Func<bool> isSharingChosen)
 {
+    /// <summary>Whether the suite relies on shared servers, or a second copy of them could not run.</summary>
+    public bool MustShare => isSharingChosen() || !CanRunTwice(spec.ToTopologySpec());
+
     public bool MayInclude(Type other)
     {
         var common = ListClasses(fixture).Intersect(ListClasses(other)).ToList();
@@ -21,7 +24,7 @@ internal sealed class EqualFixtures(Type fixture, ITopologySpec spec, Func<bool>
         }
 
         var hasCommonUserClass = common[0].Assembly != spec.GetType().Assembly && common[0].Assembly != typeof(EqualFixtures).Assembly;
-        return hasCommonUserClass || isSharingChosen() || !CanRunTwice(spec.ToTopologySpec());
+        return hasCommonUserClass || MustShare;
     }
 
     private static bool CanRunTwice(TopologySpec topology) =>

@@ -18,6 +18,9 @@ internal sealed class FixtureCache(IServiceProvider services)
     /// <summary>Null unless its fixtures live as long as one class.</summary>
     public RequestingClass? Class { get; init; }
 
+    /// <inheritdoc cref="FixtureOwners.OnlyClass"/>
+    public Type? OnlyClass { get; init; }
+
     /// <summary>Creates and starts a fixture. A failed start fails every test that needs the fixture.</summary>
     public Task<ITopologyFixture> StartAsync(Type type) => StartAsync(type, model: null);
 
@@ -29,6 +32,7 @@ internal sealed class FixtureCache(IServiceProvider services)
         var creation = _fixtures.GetOrAdd(type, _ => new Lazy<Task<ITopologyFixture>>(() => Task.Run(() => Create(type, model))));
         var fixture = await creation.Value.ConfigureAwait(false);
         fixture.Owners.Class ??= Class;
+        fixture.Owners.OnlyClass ??= OnlyClass;
         await fixture.StartAsync().ConfigureAwait(false);
         return fixture;
     }

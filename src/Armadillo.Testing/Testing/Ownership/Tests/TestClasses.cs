@@ -39,6 +39,10 @@ internal static class TestClasses
     /// <summary>Returns the fixtures that it declares by a generic interface such as <c>IClassFixture</c>, itself or through its collection.</summary>
     public static IReadOnlyCollection<Type> GetDeclaredFixtures(Type testClass) => _declaredFixtures.GetOrAdd(testClass, ReadFixtures);
 
+    /// <summary>Returns whether the framework creates a fixture for this class alone.</summary>
+    public static bool HasClassFixture(Type testClass, Type fixture) =>
+        Array.Exists(testClass.GetInterfaces(), type => type.Name == "IClassFixture`1" && type.GenericTypeArguments[0] == fixture);
+
     /// <summary>Returns the fixtures that its assembly declares to the framework.</summary>
     public static IReadOnlyCollection<Type> GetFixturesDeclaredByAssembly(Type testClass) =>
         _assemblyFixtures.GetOrAdd(testClass.Assembly, ReadFixtures);

@@ -66,7 +66,7 @@ internal static class TestOverhead
         var bare = new Series("the two requests by HttpClient");
         (Series Series, Func<Task> Run)[] ways =
         [
-            (handle, async () => await (await points.SetAsync(server, "Some::where")).DisposeAsync()),
+            (handle, async () => await (await points.SetAsync(server, "RocksDBCollection::removeFail1Always")).DisposeAsync()),
             (sent, async () =>
             {
                 await server.SendAsync(HttpMethod.Put, "/_admin/debug/failat/Some%3A%3Awhere");

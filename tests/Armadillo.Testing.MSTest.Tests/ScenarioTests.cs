@@ -60,7 +60,7 @@ public sealed class ScenarioTests(MSTestRun run) : SharedScenarioTests(run), ICl
 
         Assert.Equal("Passed", passed.Outcome);
         Assert.Contains("row one", passed.Output, StringComparison.Ordinal);
-        Assert.Contains("failure point one on single-1 cleared", passed.Output, StringComparison.Ordinal);
+        Assert.Contains("failure point RocksDBCollection::removeFail1Always on single-1 cleared", passed.Output, StringComparison.Ordinal);
         Assert.Equal("Failed", failed.Outcome);
         Assert.Contains("on purpose", failed.Message, StringComparison.Ordinal);
     }
@@ -72,7 +72,9 @@ public sealed class ScenarioTests(MSTestRun run) : SharedScenarioTests(run), ICl
     public void A_test_that_takes_too_long_is_cancelled_and_cleaned_up()
     {
         Assert.Equal(["Failed", "Passed"], _run.GetOutcomes("Limited."));
-        Assert.Contains("failure point Some::where on single-1 cleared", _run["Limited.A_takes_too_long"].Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "failure point RocksDBCollection::removeFail1Always on single-1 cleared",
+            _run["Limited.A_takes_too_long"].Output, StringComparison.Ordinal);
     }
 
     [Fact]

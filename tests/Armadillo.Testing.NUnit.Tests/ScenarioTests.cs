@@ -26,7 +26,7 @@ public sealed class ScenarioTests(NUnitRun run) : SharedScenarioTests(run), ICla
 
         Assert.Equal("Passed", passed.Outcome);
         Assert.Contains($"row {row} one", passed.Output, StringComparison.Ordinal);
-        Assert.Contains("failure point one on single-1 cleared", passed.Output, StringComparison.Ordinal);
+        Assert.Contains("failure point RocksDBCollection::removeFail1Always on single-1 cleared", passed.Output, StringComparison.Ordinal);
         Assert.Equal("Failed", failed.Outcome);
         Assert.Contains("on purpose", failed.Message, StringComparison.Ordinal);
     }
@@ -143,7 +143,9 @@ public sealed class ScenarioTests(NUnitRun run) : SharedScenarioTests(run), ICla
     public void A_fixture_in_a_SetUpFixture_is_available_to_all_tests_of_its_namespace()
     {
         Assert.Equal(["Failed", "Passed"], _run.GetOutcomes("Plain."));
-        Assert.Contains("failure point Some::where on single-1", _run["Plain.A_leaves_a_failure_point_set_without_the_library"].Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "failure point RocksDBCollection::removeFail1Always on single-1",
+            _run["Plain.A_leaves_a_failure_point_set_without_the_library"].Message, StringComparison.Ordinal);
         Assert.Equal(["Passed"], _run.GetOutcomes("Given."));
         Assert.Single(_run.GetServerProcesses("Plain.").Concat(_run.GetServerProcesses("Given.")).Distinct());
         Assert.EndsWith("without_the_library failed", Assert.Single(_run.GetKeepReasons("ServerOfTheNamespace")), StringComparison.Ordinal);

@@ -88,6 +88,21 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
         return JWT.Encode(claims, Encoding.UTF8.GetBytes(secret), JwsAlgorithm.HS256, new Dictionary<string, object> { ["typ"] = "JWT" });
     }
 
+    /// <summary>Signs a token with the claims that <c>/_open/auth</c> gives to a user.</summary>
+    public string CreateUserToken(string topologyDirectory, string user, DateTimeOffset now, TimeSpan lifetime)
+    {
+        var expires = (now + lifetime).ToUnixTimeSeconds() + (lifetime > TimeSpan.Zero ? 1 : -1);
+        var claims = new Dictionary<string, object>
+        {
+            ["preferred_username"] = user,
+            ["iss"] = "arangodb",
+            ["iat"] = Math.Min(now.ToUnixTimeSeconds(), expires),
+            ["exp"] = expires,
+        };
+        var secret = Encoding.UTF8.GetBytes(Trim(TextFile.Read(GetSecretPath(topologyDirectory))));
+        return JWT.Encode(claims, secret, JwsAlgorithm.HS256, new Dictionary<string, object> { ["typ"] = "JWT" });
+    }
+
     public static string CreatePassword() => RandomNumberGenerator.GetHexString(32, lowercase: true);
 
     /// <summary>Returns the superuser token of one topology; null without authentication. Random secrets differ between topologies.</summary>

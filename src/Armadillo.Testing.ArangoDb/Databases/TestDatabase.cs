@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -23,7 +24,7 @@ public sealed class TestDatabase : IRecordableResource
         : this(
             login,
             [.. servers.Select(server => server.ClientEndpoint!)],
-            () => clients.ThroughLinkOf(servers[0]).CreateClient(topology, servers)) => Servers = servers;
+            () => clients.CreateClient(topology, servers)) => Servers = servers;
 
     /// <summary>Creates a database for the library's own work, which goes past the server's link.</summary>
     internal TestDatabase(DatabaseLogin login, IInstanceInfo server, ArangoHttpClientFactory clients)
@@ -43,8 +44,8 @@ public sealed class TestDatabase : IRecordableResource
     public string Name => _login.Database;
 
     /// <summary>
-    /// The user, who has full access to this database. The user of a fresh database cannot change other databases, and can read them only
-    /// with <see cref="ArangoSpec.AllowListingDatabases"/>.
+    /// The user, who has full access to this database unless <c>CreateUserAsync</c> has chosen another. The user of a fresh database can
+    /// read no other one. Except on an existing deployment, that user can list the databases.
     /// </summary>
     public string User => _login.User;
 
@@ -74,8 +75,7 @@ public sealed class TestDatabase : IRecordableResource
 
     /// <summary>
     /// The failure points at the requests for this database alone, on all its <see cref="Endpoints"/>. Tests that set them still run in
-    /// parallel. The methods of this class and <see cref="HttpClient"/> hit them. A driver does with <c>[ObserveConnections]</c>, or if the
-    /// test class asks for <see cref="IFailurePoints"/>.
+    /// parallel. A driver, the methods of this class and <see cref="HttpClient"/> hit them.
     /// </summary>
     public FailurePointSet FailurePoints => field ??= Servers.GetFailurePoints(Name);
 
@@ -96,6 +96,9 @@ public sealed class TestDatabase : IRecordableResource
     internal Action<string, string>? OnCreating { get; init; }
 
     internal DatabaseRequests Requests { get; }
+
+    /// <summary>The users that its test has created, which are removed with it.</summary>
+    internal ConcurrentBag<string> FurtherUsers { get; } = [];
 
     /// <summary>Creates a collection.</summary>
     /// <param name="name">The name of the collection.</param>

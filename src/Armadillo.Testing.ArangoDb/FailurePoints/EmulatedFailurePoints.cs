@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.ArangoDb.FailurePoints;
 
 /// <summary>
-/// The failure points that the emulator implements. Like ArangoDB, it accepts any name and counts no hits, so only a warning reveals that
-/// a point does nothing, or acts differently on a real server.
+/// The failure points that the emulator implements. Like ArangoDB, it accepts any name and counts no hits, so only this list reveals that
+/// a point would do nothing, or acts differently on a real server.
 /// </summary>
 internal static class EmulatedFailurePoints
 {
@@ -36,32 +36,38 @@ internal static class EmulatedFailurePoints
 
     public static IEnumerable<string> Names => _points.Select(point => point.Name);
 
-    /// <summary>Returns the warning for a failure point; null if it acts as its name suggests, and as on a real server.</summary>
+    /// <summary>Returns why a failure point would do nothing; null if it acts.</summary>
     /// <param name="name">The name of the point.</param>
     /// <param name="roles">The roles of the servers on which it is set.</param>
-    public static string? FindWarning(string name, IReadOnlyCollection<ArangoRole> roles)
+    public static string? FindProblem(string name, IReadOnlyCollection<ArangoRole> roles)
     {
-        if (Array.Find(_points, point => point.Name == name) is not { } known)
+        if (Find(name) is not { } known)
         {
-            return $"the failure point {name} does nothing, because the emulator does not implement it. "
-                + $"The nearest name that it knows is {Spelling.FindNearest(name, Names)}";
+            return $"The failure point {name} would do nothing, because the emulator does not implement it. "
+                + $"The nearest name that it knows is {Spelling.FindNearest(name, Names)}. "
+                + "For a point that only a real server has, choose that server with ARMADILLO_ARANGOD.";
         }
 
-        if (!known.Roles.Intersect(roles).Any())
-        {
-            return $"the failure point {name} does nothing on a server with the role {Describe(roles)}. "
-                + $"Set it on one with the role {Describe(known.Roles)}";
-        }
+        return known.Roles.Intersect(roles).Any()
+            ? null
+            : $"The failure point {name} would do nothing on a server with the role {Describe(roles)}. "
+                + $"Set it on one with the role {Describe(known.Roles)}.";
+    }
 
+    /// <summary>Returns the warning for a failure point; null if it acts as its name suggests, and as on a real server.</summary>
+    public static string? FindWarning(string name)
+    {
         if (_randomPoints.Contains(name))
         {
             return $"the failure point {name} fails only about 6 of 1,000 writes, at random. {name}Always fails each one";
         }
 
-        return known.RealEffect is null
-            ? null
-            : $"a real server differs from the emulator: there, the failure point {name} {known.RealEffect}";
+        return Find(name)?.RealEffect is { } effect
+            ? $"a real server differs from the emulator: there, the failure point {name} {effect}"
+            : null;
     }
+
+    private static EmulatedPoint? Find(string name) => Array.Find(_points, point => point.Name == name);
 
     private static string Describe(IEnumerable<ArangoRole> roles) => string.Join(" or ", roles.Distinct());
 

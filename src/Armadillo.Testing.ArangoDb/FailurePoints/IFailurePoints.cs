@@ -12,7 +12,7 @@ namespace Armadillo.Testing.ArangoDb;
 /// <remarks>
 /// <para>
 /// The server accepts unknown names without an error and does not report whether a named point was hit. Source:
-/// <c>/_admin/debug/failat</c> of arangod 3.12. On the emulator, the output of the test warns of a name that has no effect.
+/// <c>/_admin/debug/failat</c> of arangod 3.12. On the emulator, a name that would have no effect fails the test.
 /// </para>
 /// <para>
 /// A point that a fixture or the one-time set-up of a class sets holds for each of their tests, and for no other. It is turned off while
@@ -50,7 +50,9 @@ public interface IFailurePoints
     /// <param name="cancellationToken">Cancels the requests.</param>
     /// <returns>The handle that clears it.</returns>
     /// <exception cref="ArgumentException">The name is empty, or no server is selected; the message lists the candidates.</exception>
-    /// <exception cref="FailurePointException">The build has no failure points, or a server refused.</exception>
+    /// <exception cref="FailurePointException">
+    /// The build has no failure points, a server refused, or the emulator has no such point for the roles of these servers.
+    /// </exception>
     /// <exception cref="ArangoRequestException">A server did not respond.</exception>
     Task<FailurePoint> SetAsync(ServerSelection servers, string name, CancellationToken cancellationToken = default);
 

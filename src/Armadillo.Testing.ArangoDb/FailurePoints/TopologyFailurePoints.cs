@@ -58,6 +58,7 @@ internal sealed class TopologyFailurePoints(
         ArgumentNullException.ThrowIfNull(servers);
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         var selected = servers.SelectFrom(allServers);
+        await ThrowIfIneffectiveAsync(selected, name, cancellationToken).ConfigureAwait(false);
         var setByOthers = new List<ArangoServer>();
         foreach (var server in selected.Where(server => server.IsExternal && !IsOwn(server, name)))
         {
@@ -236,6 +237,17 @@ internal sealed class TopologyFailurePoints(
         from name in getStartupPoints(server.Role)
         select SendOrThrowAsync(server, HttpMethod.Put, GetPathBelowRoot(name), cancellationToken));
 
+    /// <summary>An emulator that stands in for a build without failure points skips the test instead, whatever the name is.</summary>
+    private async Task ThrowIfIneffectiveAsync(IReadOnlyList<ArangoServer> servers, string name, CancellationToken cancellationToken)
+    {
+        if (servers.Any(server => server.Arangod.IsEmulator)
+            && EmulatedFailurePoints.FindProblem(name, [.. servers.Select(server => server.Role)]) is { } problem
+            && await AreAvailableAsync(cancellationToken).ConfigureAwait(false))
+        {
+            throw new FailurePointException(problem);
+        }
+    }
+
     private void Announce(FailurePoint point)
     {
         foreach (var server in point.Servers)
@@ -243,8 +255,7 @@ internal sealed class TopologyFailurePoints(
             topology.Events.Append(new FaultChanged($"failure point {point.Name} set") { Instance = server.Name });
         }
 
-        if (point.Servers.Any(server => server.Arangod.IsEmulator)
-            && EmulatedFailurePoints.FindWarning(point.Name, [.. point.Servers.Select(server => server.Role)]) is { } warning)
+        if (point.Servers.Any(server => server.Arangod.IsEmulator) && EmulatedFailurePoints.FindWarning(point.Name) is { } warning)
         {
             topology.Events.Append(new Note(warning) { IsWarning = true });
         }

@@ -28,6 +28,17 @@ public abstract class ArangoFixture<TSpec, TTopology> : TopologyFixture<TSpec>
 
     private protected TTopology Arango => GetServer<TTopology>();
 
+    /// <inheritdoc cref="ArangoTopology.CreateUserAsync"/>
+    public Task<TestDatabase> CreateUserAsync(
+        ArangoAccess access,
+        IReadOnlyDictionary<string, ArangoAccess>? collections = null,
+        string? name = null,
+        string? database = null,
+        CancellationToken cancellationToken = default) => Arango.CreateUserAsync(access, collections, name, database, cancellationToken);
+
+    /// <inheritdoc cref="ArangoTopology.CreateToken"/>
+    public string CreateToken(string user, TimeSpan lifetime) => Arango.CreateToken(user, lifetime);
+
     /// <inheritdoc/>
     protected override TSpec CreateSpec(IServiceProvider services)
     {
@@ -131,6 +142,11 @@ public class ClusterFixture : ArangoFixture<ClusterSpec, ArangoCluster>
     public Task WaitUntilInSyncAsync(
         string? collection = null, string? database = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         Arango.WaitUntilInSyncAsync(collection, database, timeout, cancellationToken);
+
+    /// <inheritdoc cref="ArangoCluster.FailOverAsync"/>
+    public Task<ArangoServer> FailOverAsync(
+        string collection, string? database = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Arango.FailOverAsync(collection, database, timeout, cancellationToken);
 
     /// <inheritdoc cref="ArangoCluster.WaitUntilHealthyAsync"/>
     public Task WaitUntilHealthyAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>

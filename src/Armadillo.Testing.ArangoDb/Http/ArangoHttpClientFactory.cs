@@ -21,10 +21,6 @@ internal sealed record ArangoHttpClientFactory(bool Http2, bool UnixSockets)
             ? path
             : throw new SpecException("ArangoDB", [$"UnixSockets: the path '{path}' has more than {MaxSocketPathLength} bytes. Choose a shorter directory with the option RootDirectory."]);
 
-    /// <summary>Returns the factory for a test's database, whose requests a link must be able to disturb and to read.</summary>
-    public ArangoHttpClientFactory ThroughLinkOf(Instance server) =>
-        this with { Http2 = Http2 && !server.HasObservedLink(), UnixSockets = UnixSockets && server.ClientEndpoint == server.Endpoint };
-
     /// <summary>Creates a client for the library's own work on some servers.</summary>
     public HttpClient CreateClient(IReadOnlyList<IInstanceInfo> servers) =>
         LoopbackHttp.CreateClient(CreateHandler(port => servers.FirstOrDefault(server => server.Endpoint?.Port == port)));

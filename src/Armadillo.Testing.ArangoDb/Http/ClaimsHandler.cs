@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Net;
 using System.Text;
 using System.Text.Json;
@@ -14,13 +13,6 @@ internal sealed class ClaimsHandler(DeploymentClaims claims, HttpMessageHandler 
 {
     private const string SystemDatabase = "_system";
 
-    /// <summary>The routes below <c>/_api</c> that act on the content of a database.</summary>
-    private static readonly FrozenSet<string> _dataRoutes =
-    [
-        "analyzer", "aqlfunction", "batch", "collection", "cursor", "document", "edges", "explain", "foxx", "gharial", "import", "index",
-        "replication", "simple", "tasks", "transaction", "view",
-    ];
-
     protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
         SendAsync(request, cancellationToken).GetAwaiter().GetResult();
 
@@ -29,7 +21,7 @@ internal sealed class ClaimsHandler(DeploymentClaims claims, HttpMessageHandler 
         var path = request.RequestUri!.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries);
         var (database, route) = path is ["_db", var name, .. var rest] ? (Uri.UnescapeDataString(name), rest) : (SystemDatabase, path);
         var isReading = request.Method == HttpMethod.Get || request.Method == HttpMethod.Head;
-        if (route is ["_api", var data, ..] && _dataRoutes.Contains(data))
+        if (DataRoutes.Contains(route))
         {
             if (database == SystemDatabase)
             {

@@ -54,7 +54,10 @@ internal static class TestDatabaseFactory
         database.Close();
         var path = $"/_api/database/{Uri.EscapeDataString(database.Name)}";
         await DataRequests.DeleteAsync(topology, path, CancellationToken.None).ConfigureAwait(false);
-        await DataRequests.DeleteAsync(topology, $"/_api/user/{database.User}", CancellationToken.None).ConfigureAwait(false);
+        foreach (var user in database.FurtherUsers.Append(database.User))
+        {
+            await topology.TestUsers.DeleteAsync(user, CancellationToken.None).ConfigureAwait(false);
+        }
     }
 
     private static async Task CreateEmptyAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
@@ -77,22 +80,16 @@ internal static class TestDatabaseFactory
         }
     }
 
-    /// <summary>
-    /// Drivers ask <c>_system</c> whether a database exists. The level on <c>_system</c> applies to every database without a grant of its
-    /// own, and what others keep on a deployment is not ours to show.
-    /// </summary>
     private static async Task AllowListingDatabasesAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
     {
-        if (!topology.Spec.AllowListingDatabases || topology.IsDeployment || !login.IsRequired)
+        // What others keep on a deployment is not ours to show.
+        if (topology.IsDeployment || !login.IsRequired)
         {
             return;
         }
 
-        var path = $"/_api/user/{login.User}/database/{DatabaseLogin.SystemDatabase}";
-        await DataRequests.ChangeAsync(topology, HttpMethod.Put, path, new JsonObject { ["grant"] = "ro" }, cancellationToken)
-            .ConfigureAwait(false);
-        await WaitForCoordinatorsAsync(topology, login with { Database = DatabaseLogin.SystemDatabase }, cancellationToken)
-            .ConfigureAwait(false);
+        await topology.TestUsers.AllowListingAsync(login, cancellationToken).ConfigureAwait(false);
+        await topology.TestUsers.ReloadAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task MigrateAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)

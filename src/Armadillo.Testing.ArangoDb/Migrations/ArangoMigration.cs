@@ -39,7 +39,8 @@ public sealed class ArangoMigration
     /// </list>
     /// <para>
     /// Collections, graphs and indexes are created first. Then come the documents, the files whose names begin with a number in the order
-    /// of the numbers, the other AQL files, and the views. JSON files can be compressed with gzip. A warning names any other file.
+    /// of the numbers, the other AQL files, and the views. JSON files can be compressed with gzip. Any other file fails the start,
+    /// except documentation and hidden files. So does a subdirectory without a migration of its own.
     /// </para>
     /// </remarks>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
@@ -80,11 +81,11 @@ public sealed class ArangoMigration
     public override string ToString() => Name;
 
     /// <summary>Returns why the files cannot be loaded, as far as that shows without a server; null when nothing is wrong.</summary>
-    internal string? FindProblem()
+    internal string? FindProblem(IReadOnlyList<ArangoMigration> all)
     {
         try
         {
-            _ = ReadPlan();
+            _ = ReadPlan(all);
             return null;
         }
         catch (MigrationException e)
@@ -94,9 +95,9 @@ public sealed class ArangoMigration
     }
 
     /// <exception cref="MigrationException">The migration has failed.</exception>
-    internal async Task RunAsync(MigrationTarget target, CancellationToken cancellationToken)
+    internal async Task RunAsync(MigrationTarget target, IReadOnlyList<ArangoMigration> all, CancellationToken cancellationToken)
     {
-        if (ReadPlan() is { } plan)
+        if (ReadPlan(all) is { } plan)
         {
             await new FilePlanRun(plan, target).RunAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -110,11 +111,14 @@ public sealed class ArangoMigration
         }
     }
 
-    private FilePlan? ReadPlan()
+    private bool IsWithin(string directory) => (_directory ?? _file) is { } path
+        && (path + Path.DirectorySeparatorChar).StartsWith(directory + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+
+    private FilePlan? ReadPlan(IReadOnlyList<ArangoMigration> all)
     {
         if (_directory is not null)
         {
-            return FilePlan.ReadDirectory(_directory, Name);
+            return FilePlan.ReadDirectory(_directory, Name, subdirectory => all.Any(other => other.IsWithin(subdirectory)));
         }
 
         return _file is null ? null : FilePlan.ReadFile(_file, Name);

@@ -29,7 +29,21 @@ internal sealed class CollectionDefinition
     private static readonly string[] _persistentIndexAttributes =
     [
         "type", "name", "fields", "unique", "sparse", "deduplicate", "estimates", "cacheEnabled", "storedValues", "inBackground",
+        "parallelism", "isNewlyCreated", "figures",
     ];
+
+    /// <summary>What the other types of indexes take or report.</summary>
+    private static readonly string[] _furtherIndexAttributes =
+    [
+        "expireAfter", "minLength", "geoJson", "legacyPolygons", "constraint", "ignoreNull", "bestIndexedLevel", "worstIndexedLevel",
+        "maxNumCoverCells", "fieldValueTypes", "prefixFields", "params", "analyzer", "analyzerDefinitions", "features", "version",
+        "includeAllFields", "trackListPositions", "searchField", "primarySort", "cache", "primaryKeyCache", "optimizeTopK",
+        "cleanupIntervalStep", "commitIntervalMsec", "consolidationIntervalMsec", "consolidationPolicy", "writebufferActive",
+        "writebufferIdle", "writebufferSizeMax", "collectionName", "error", "code",
+    ];
+
+    private static readonly string[] _knownProperties =
+        ["name", "type", "indexes", .. _generalProperties, .. _shardProperties, .. _storageAttributes];
 
     private readonly JsonObject _properties;
 
@@ -103,30 +117,44 @@ internal sealed class CollectionDefinition
         return definition;
     }
 
-    /// <summary>Returns what looks like a slip of the hand, and what a server would accept without a word.</summary>
+    /// <summary>Returns the misspelled names, which a server would ignore without a word.</summary>
     public IEnumerable<string> FindMistakes()
     {
-        var names = _properties.Where(property => property.Value is not null).Select(property => property.Key);
-        foreach (var name in names.Except(["name", "type", .. _generalProperties, .. _shardProperties, .. _storageAttributes]))
-        {
-            yield return $"'{name}' was ignored, because it is no property of a collection";
-        }
-
         if (IsDumped)
         {
             yield break;
         }
 
-        if (!Name.Equals(File.Subject, StringComparison.OrdinalIgnoreCase))
+        foreach (var name in ListUnknownProperties())
         {
-            yield return $"the collection is named {Name} as the attribute 'name' says, and not {File.Subject}";
+            yield return $"'{name}' is no property of a collection. {Suggest(name, _knownProperties)}";
         }
 
-        var persistent = Indexes.Where(index => $"{index.Body["type"]}" == "persistent");
-        foreach (var name in persistent.SelectMany(index => index.Body.Select(member => member.Key)).Except(_persistentIndexAttributes))
+        foreach (var index in Indexes.Select(index => index.Body))
         {
-            yield return $"'{name}' was ignored, because it is no attribute of a persistent index";
+            var type = $"{index["type"]}";
+            string[] known = [.. _persistentIndexAttributes, .. type == "persistent" ? [] : _furtherIndexAttributes];
+            foreach (var name in index.Select(member => member.Key).Except(known))
+            {
+                yield return $"'{name}' is no attribute of an index of the type {type}. {Suggest(name, known)}";
+            }
         }
+
+        static string Suggest(string name, string[] known) => $"Write '{Spelling.FindNearest(name, known)}', or remove it.";
+    }
+
+    /// <summary>Returns what is no mistake, but may differ from what the user expects.</summary>
+    public IEnumerable<string> FindSurprises()
+    {
+        if (IsDumped)
+        {
+            // A later version may write further properties.
+            return ListUnknownProperties().Select(name => $"'{name}' was ignored, because it is no known property of a collection");
+        }
+
+        return Name.Equals(File.Subject, StringComparison.OrdinalIgnoreCase)
+            ? []
+            : [$"the collection is named {Name} as the attribute 'name' says, and not {File.Subject}"];
     }
 
     /// <summary>Returns the request that creates the collection.</summary>
@@ -160,6 +188,9 @@ internal sealed class CollectionDefinition
             warn($"{property} is {limit} instead of {count}, because the cluster has no more database servers");
         }
     }
+
+    private IEnumerable<string> ListUnknownProperties() =>
+        _properties.Where(property => property.Value is not null).Select(property => property.Key).Except(_knownProperties);
 
     private void AdaptSharding(JsonObject body, MigrationTarget target)
     {

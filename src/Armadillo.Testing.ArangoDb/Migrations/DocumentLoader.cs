@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net.Http.Headers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Armadillo.Testing.ArangoDb.Migrations;
 
@@ -23,7 +24,6 @@ internal sealed class DocumentLoader : IDisposable
     /// <summary>The line of each document of the batch, and where it is in the batch.</summary>
     private readonly List<(int Line, Range Bytes)> _items = [];
     private Operation _operation;
-    private bool _hasWarnedOfId;
     private bool _hasForcedKeys;
 
     public DocumentLoader(FileStep step, MigrationTarget target)
@@ -74,11 +74,14 @@ internal sealed class DocumentLoader : IDisposable
             Add(envelope, reader);
         }
 
-        await SendBatchAsync(cancellationToken).ConfigureAwait(false);
         if (wrapper is not null)
         {
-            _target.Report(Remark.Warning($"{_step.File.Name} is one document. To load those in '{wrapper}', keep only that array"));
+            throw new MigrationException(
+                $"{_step.File.Name} is one document. To load those in '{wrapper}', keep only that array. "
+                + "If it is meant as one document, give it a _key.");
         }
+
+        await SendBatchAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public void Dispose() => _writer.Dispose();
@@ -149,24 +152,17 @@ internal sealed class DocumentLoader : IDisposable
 
         if (id.ValueKind != JsonValueKind.String || id.GetString()!.Split('/') is not [var collection, var key])
         {
-            WarnOfId(line, "_id was ignored, and the server has chosen the key. Name the attribute _key");
-            return;
+            throw new MigrationException($"{Locate(line)}: the server would ignore this _id, and choose a key. Name the attribute _key.");
+        }
+
+        if (collection != _step.Collection)
+        {
+            throw new MigrationException(
+                $"{Locate(line)}: _id names the collection {collection}, but the file is loaded into {_step.Collection}. "
+                + $"Rename the file, or write \"_key\": \"{key}\".");
         }
 
         _writer.WriteString("_key", key);
-        if (collection != _step.Collection)
-        {
-            WarnOfId(line, $"_id names the collection {collection}, but the document was loaded into {_step.Collection}");
-        }
-    }
-
-    private void WarnOfId(int line, string text)
-    {
-        if (!_hasWarnedOfId)
-        {
-            _hasWarnedOfId = true;
-            _target.Report(Remark.Warning($"{Locate(line)}: {text}"));
-        }
     }
 
     private async Task SendBatchAsync(CancellationToken cancellationToken)
@@ -254,9 +250,14 @@ internal sealed class DocumentLoader : IDisposable
             var route = $"collection/{Uri.EscapeDataString(_step.Collection!)}/properties";
             var rules = await _target.Database.Requests.SendOrThrowAsync(HttpMethod.Get, route, null, cancellationToken)
                 .ConfigureAwait(false);
-            _target.Report(new Remark(
-                $"{_step.File.Name} was loaded like a dump, without a schema or computed values, because its collection takes no _key",
-                IsWarning: rules["schema"] is not null || rules["computedValues"] is not null));
+            if (rules["schema"] is not null || rules["computedValues"] is JsonArray { Count: > 0 })
+            {
+                throw new MigrationException(
+                    $"{Locate(items[0].Line)}: the collection {_step.Collection} takes no _key, and keeping it would bypass the "
+                    + "collection's schema and computed values. Remove _key and _id from the documents.");
+            }
+
+            _target.Report(Remark.Note($"{_step.File.Name} was loaded like a dump, because its collection takes no _key"));
         }
 
         var body = new ArrayBufferWriter<byte>();

@@ -2,12 +2,13 @@ using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Migrations;
 
-/// <summary>What the files of a migration create, and in which order. Each file is in one of the lists, or has a remark.</summary>
+/// <summary>What the files of a migration create, and in which order. A file that would be left out, or loaded twice, is an error.</summary>
 internal sealed class FilePlan
 {
     private const string KnownExtensions = ".json, .jsonl and .aql files";
 
     private readonly bool _isDump;
+    private readonly List<string> _problems = [];
 
     /// <param name="files">The files.</param>
     /// <param name="isNamed">Whether the user has asked for the one file by its name.</param>
@@ -35,7 +36,7 @@ internal sealed class FilePlan
             }
         }
 
-        Remarks.AddRange(FindMissingAndDoubledFiles().Select(Remark.Warning));
+        _problems.AddRange(FindMissingAndDoubledFiles());
         if (_isDump && Graphs.Count == 0 && Collections.Exists(collection => collection.Type == CollectionDefinition.EdgeType)
             && !files.Exists(file => file.Subject.StartsWith("_graphs", StringComparison.Ordinal)))
         {
@@ -70,8 +71,9 @@ internal sealed class FilePlan
 
     /// <param name="fullPath">The directory.</param>
     /// <param name="name">Its path as the user has written it.</param>
+    /// <param name="hasMigration">Returns whether another migration loads a subdirectory, or a part of it.</param>
     /// <exception cref="MigrationException">A file cannot be used, or there is none.</exception>
-    public static FilePlan ReadDirectory(string fullPath, string name)
+    public static FilePlan ReadDirectory(string fullPath, string name, Func<string, bool> hasMigration)
     {
         if (!Directory.Exists(fullPath))
         {
@@ -82,11 +84,12 @@ internal sealed class FilePlan
         {
             List<MigrationFile> files = [.. Directory.GetFiles(fullPath).Select(path => MigrationFile.From(path, GetName(path)))];
             var plan = new FilePlan(files, isNamed: false);
-            var subdirectories = Directory.GetDirectories(fullPath).Select(GetName).Order(StringComparer.Ordinal).ToList();
+            var subdirectories = Directory.GetDirectories(fullPath).Where(path => HasContent(path) && !hasMigration(path))
+                .Select(GetName).Order(StringComparer.Ordinal).ToList();
             if (plan.IsEmpty && !plan._isDump)
             {
                 var advice = subdirectories.Count > 0 ? $" Name one of its subdirectories: {string.Join(", ", subdirectories)}." : "";
-                var remarks = string.Concat(plan.Remarks.Select(remark => $" {remark.Text}."));
+                var remarks = string.Concat(plan.Remarks.Select(remark => $" {remark.Text}.").Concat(plan._problems.Select(p => $" {p}")));
                 throw new MigrationException($"The directory {name} has no {KnownExtensions} to load.{advice}{remarks}");
             }
 
@@ -95,8 +98,9 @@ internal sealed class FilePlan
                 plan.Remarks.Add(Remark.Warning($"the dump {name} has no collections"));
             }
 
-            plan.Remarks.AddRange(subdirectories.Select(directory => new Remark(
-                $"{directory} was not loaded, because it is a subdirectory. Add a migration for it", !IsHidden(directory))));
+            plan._problems.AddRange(subdirectories.Select(directory => $"{directory} would be left out, because it is a subdirectory. "
+                + $"Add ArangoMigration.FromDirectory(\"{directory.Replace('\\', '/')}\"), or move it elsewhere."));
+            plan.ThrowIfIncomplete();
             return plan;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -107,7 +111,9 @@ internal sealed class FilePlan
         string GetName(string path) => Path.Join(name, Path.GetFileName(path));
     }
 
-    /// <inheritdoc cref="ReadDirectory"/>
+    /// <param name="fullPath">The file.</param>
+    /// <param name="name">Its path as the user has written it.</param>
+    /// <exception cref="MigrationException">The file cannot be used.</exception>
     public static FilePlan ReadFile(string fullPath, string name)
     {
         if (!File.Exists(fullPath))
@@ -116,6 +122,7 @@ internal sealed class FilePlan
         }
 
         var plan = new FilePlan([MigrationFile.From(fullPath, name)], isNamed: true);
+        plan.ThrowIfIncomplete();
         if (plan.IsEmpty)
         {
             throw new MigrationException($"{plan.Remarks.FirstOrDefault()?.Text ?? $"{name} contains nothing to load"}.");
@@ -129,6 +136,13 @@ internal sealed class FilePlan
         + $"Let the build copy it: <None Update=\"{pattern}\" CopyToOutputDirectory=\"PreserveNewest\" />.");
 
     private static bool IsHidden(string path) => Path.GetFileName(path).StartsWith('.');
+
+    private static bool IsDocumentation(string path) => path.EndsWith(".md", StringComparison.OrdinalIgnoreCase)
+        || Path.GetFileName(path).ToUpperInvariant() is "README" or "README.TXT" or "LICENSE" or "LICENSE.TXT";
+
+    private static bool HasContent(string directory) => !IsHidden(directory)
+        && (Directory.EnumerateFiles(directory).Any(path => !IsHidden(path) && !IsDocumentation(path))
+            || Directory.EnumerateDirectories(directory).Any(HasContent));
 
     private static void ThrowIfEncrypted(MigrationFile file)
     {
@@ -152,6 +166,14 @@ internal sealed class FilePlan
         return definitions;
     }
 
+    private void ThrowIfIncomplete()
+    {
+        if (_problems.Count > 0)
+        {
+            throw new MigrationException(string.Join(" ", _problems));
+        }
+    }
+
     private IEnumerable<string> FindMissingAndDoubledFiles()
     {
         var files = Steps.Where(step => step.Collection is not null).ToLookup(step => step.Collection);
@@ -162,11 +184,13 @@ internal sealed class FilePlan
         {
             if (collection.StatedCount > 0)
             {
-                yield return $"{collection.File.Name} counts {collection.StatedCount} documents, but their file is missing";
+                yield return $"{collection.File.Name} counts {collection.StatedCount} documents, but their file is missing. "
+                    + "Add it, or remove the attribute 'count'.";
             }
             else if (collection.IsDumped && hasFileForEach)
             {
-                yield return $"the collection of {collection.File.Name} is empty, because the dump lacks its file of documents";
+                yield return $"The collection of {collection.File.Name} would be empty, because the dump lacks its file of documents. "
+                    + $"Add it, or an empty file {collection.File.Subject}.data.json.";
             }
         }
 
@@ -175,14 +199,15 @@ internal sealed class FilePlan
             var unnumbered = group.Where(step => step.Stage == FileStage.Documents).Select(step => step.File).ToList();
             if (unnumbered.Count > 1 && !unnumbered.TrueForAll(file => file.IsPart))
             {
-                yield return $"{string.Join(" and ", unnumbered.Select(file => file.Name))} were all loaded into {group.Key}";
+                yield return $"{string.Join(" and ", unnumbered.Select(file => file.Name))} would all be loaded into {group.Key}. "
+                    + $"Remove the copies, or number the files, as in 01-{group.Key}.json.";
             }
         }
     }
 
     private void Add(MigrationFile file)
     {
-        if (IsHidden(file.FullPath) || file.FileName.EndsWith(".md", StringComparison.OrdinalIgnoreCase))
+        if (IsHidden(file.FullPath) || IsDocumentation(file.FullPath))
         {
             Remarks.Add(Remark.Note($"{file.Name} was not loaded, because it is documentation or a hidden file"));
             return;
@@ -216,7 +241,8 @@ internal sealed class FilePlan
             case FileKind.VelocyPack:
                 throw new MigrationException($"{file.Name} is in the binary format VelocyPack. Dump it again with --dump-vpack false.");
             default:
-                Remarks.Add(Remark.Warning($"{file.Name} was not loaded, because migrations are {KnownExtensions}"));
+                _problems.Add($"{file.Name} would be left out, because migrations are {KnownExtensions}. "
+                    + "Convert it, or move it elsewhere and do its work with ArangoMigration.FromCode.");
                 break;
         }
     }
@@ -225,7 +251,7 @@ internal sealed class FilePlan
     {
         if (collection.Name.StartsWith('_'))
         {
-            Remarks.Add(new Remark($"{collection.File.Name} was not loaded, because it defines a system collection", !collection.IsDumped));
+            LeaveOutSystemCollection(collection.File, collection.Name, collection.IsDumped, hasDocuments: false);
             return;
         }
 
@@ -235,7 +261,21 @@ internal sealed class FilePlan
         }
 
         Collections.Add(collection);
-        Remarks.AddRange(collection.FindMistakes().Select(mistake => Remark.Warning($"{collection.File.Name}: {mistake}")));
+        _problems.AddRange(collection.FindMistakes().Select(mistake => $"{collection.File.Name}: {mistake}"));
+        Remarks.AddRange(collection.FindSurprises().Select(surprise => Remark.Warning($"{collection.File.Name}: {surprise}")));
+    }
+
+    private void LeaveOutSystemCollection(MigrationFile file, string name, bool isHarmless, bool hasDocuments)
+    {
+        if (isHarmless)
+        {
+            Remarks.Add(new Remark($"{file.Name} was not loaded, because {name} is a system collection", IsWarning: hasDocuments));
+        }
+        else
+        {
+            _problems.Add($"{file.Name} would be left out, because {name} is a system collection. "
+                + "Remove the file, and do its work with ArangoMigration.FromCode.");
+        }
     }
 
     private void AddDocuments(MigrationFile file)
@@ -254,7 +294,10 @@ internal sealed class FilePlan
         else if (name.StartsWith('_'))
         {
             using var reader = new DocumentReader(file);
-            Remarks.Add(new Remark($"{file.Name} was not loaded, because {name} is a system collection", IsWarning: reader.Read()));
+            var hasDocuments = reader.Read();
+
+            // An empty file loses nothing.
+            LeaveOutSystemCollection(file, name, _isDump || file.Kind == FileKind.DumpData || !hasDocuments, hasDocuments);
         }
         else
         {

@@ -31,7 +31,7 @@ internal sealed class MigrationTarget(TestDatabase database)
     {
         foreach (var migration in migrations)
         {
-            await migration.RunAsync(this, cancellationToken).ConfigureAwait(false);
+            await migration.RunAsync(this, migrations, cancellationToken).ConfigureAwait(false);
         }
 
         if (MayHaveSearchIndexes)

@@ -38,6 +38,7 @@ internal sealed class ArangodQuestions(Arangod arangod)
 
     /// <summary>Reads the answers to all questions.</summary>
     /// <exception cref="SpecException">The program did not answer as an arangod, or does not know an option of the user.</exception>
+    /// <exception cref="TestSkippedException">The emulator would ignore an option of the user.</exception>
     public ArangodBuild ReadBuild(StartupOptions userOptions, IReadOnlyList<ProgramAnswer> answers)
     {
         if (answers[0].ExitCode != 0)
@@ -52,7 +53,17 @@ internal sealed class ArangodQuestions(Arangod arangod)
         var unlisted = GetUnlistedOptions(options, userOptions).ToList();
         var refused = unlisted.Where((_, index) => answers[2 + index].ExitCode == ArangodExitCodes.UnknownOption).ToList();
         var build = new ArangodBuild(arangod, lines.FirstOrDefault() ?? "", details, options, [.. unlisted.Except(refused)]);
-        return refused.Count == 0 ? build : throw new SpecException("ArangoDB", refused.ConvertAll(build.DescribeUnknownOption));
+        if (refused.Count > 0)
+        {
+            throw new SpecException("ArangoDB", refused.ConvertAll(build.DescribeUnknownOption));
+        }
+
+        if (arangod.IsEmulator)
+        {
+            EmulatedOptions.SkipIfUnused(userOptions);
+        }
+
+        return build;
     }
 
     private static IEnumerable<string> GetUnlistedOptions(Dictionary<string, HashSet<string>> options, StartupOptions userOptions) =>

@@ -14,12 +14,15 @@ public sealed partial class ArangoServer : IRecordableResource
     private static readonly Dictionary<string, string> _noHeaders = [];
     private readonly ArangoTopologyClient _connection;
     private readonly DatabaseLogin _login;
+    private readonly DefaultDatabase _defaultDatabase;
 
-    internal ArangoServer(Instance instance, ArangoTopologyClient connection, Arangod arangod, DatabaseLogin login)
+    internal ArangoServer(
+        Instance instance, ArangoTopologyClient connection, Arangod arangod, DatabaseLogin login, DefaultDatabase defaultDatabase)
     {
         Instance = instance;
         Arangod = arangod;
         _login = login;
+        _defaultDatabase = defaultDatabase;
         Role = ArangoRoles.Parse(instance.Role)!.Value;
         _connection = connection;
     }
@@ -58,7 +61,7 @@ public sealed partial class ArangoServer : IRecordableResource
     /// </summary>
     /// <exception cref="InvalidOperationException">Clients do not connect to this agent or database server.</exception>
     public TestDatabase Database => field ??= Role is ArangoRole.SingleServer or ArangoRole.Coordinator
-        ? _connection.CreateDatabase(Instance, _login)
+        ? _connection.CreateDatabase([Instance], _login)
         : throw new InvalidOperationException($"Clients do not connect to {Name}. Use a coordinator or a single server.");
 
     /// <summary>The connection string of <see cref="Database"/>, for the driver Core.Arango.</summary>
@@ -98,13 +101,16 @@ public sealed partial class ArangoServer : IRecordableResource
     /// Sends a request once and returns the response, whatever its status. Redirects are not followed. Times out after 30 s.
     /// </summary>
     /// <param name="method">The HTTP method of the request.</param>
-    /// <param name="path">Path and query, beginning with a slash.</param>
+    /// <param name="path">
+    /// Path and query, beginning with a slash. Without <c>/_db/NAME</c>, a request for data goes to the running test's
+    /// <see cref="TestDatabase"/>, or else to the fixture's database.
+    /// </param>
     /// <param name="body">JSON body. Default: none.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="ArangoRequestException">There was no response; the message names the server and its state.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
     public Task<ArangoResponse> SendAsync(HttpMethod method, string path, JsonNode? body = null, CancellationToken cancellationToken = default) =>
-        SendAsync(method, path, body, RequestTimeout, cancellationToken);
+        SendAsync(method, AddDatabase(path), body, RequestTimeout, cancellationToken);
 
     /// <inheritdoc cref="SendAsync(HttpMethod, string, JsonNode?, CancellationToken)"/>
     internal Task<ArangoResponse> SendAsync(HttpMethod method, string path, JsonNode? body, TimeSpan timeout, CancellationToken cancellationToken) =>
@@ -120,7 +126,10 @@ public sealed partial class ArangoServer : IRecordableResource
 
     /// <summary>Sends a request with headers of its own, for example <c>x-arango-trx-id</c>.</summary>
     /// <param name="method">The HTTP method of the request.</param>
-    /// <param name="path">Path and query, beginning with a slash.</param>
+    /// <param name="path">
+    /// Path and query, beginning with a slash. Without <c>/_db/NAME</c>, a request for data goes to the running test's
+    /// <see cref="TestDatabase"/>, or else to the fixture's database.
+    /// </param>
     /// <param name="body">JSON body, or <see langword="null"/>.</param>
     /// <param name="headers">The additional request headers by name.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
@@ -129,12 +138,12 @@ public sealed partial class ArangoServer : IRecordableResource
         HttpMethod method, string path, JsonNode? body, IReadOnlyDictionary<string, string> headers, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(headers);
-        return _connection.SendAsync(this, method, path, body, headers, RequestTimeout, cancellationToken);
+        return _connection.SendAsync(this, method, AddDatabase(path), body, headers, RequestTimeout, cancellationToken);
     }
 
     /// <summary>
     /// Sends a GET request and returns the JSON of the response. Repeats it for up to 15 s while the server is starting or the connection
-    /// breaks.
+    /// breaks. A request for data that names no database goes to the running test's, or else to the fixture's.
     /// </summary>
     /// <exception cref="ArangoRequestException">The server is stopped, there was no response, or its status is not 200 to 299.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
@@ -161,7 +170,9 @@ public sealed partial class ArangoServer : IRecordableResource
     /// <exception cref="ArangoRequestException">The server refused, for example because the password is wrong.</exception>
     public async Task<string> LogInAsync(string user, string password, CancellationToken cancellationToken = default)
     {
-        var response = await SendAsync(HttpMethod.Post, "/_open/auth", new JsonObject { ["username"] = user, ["password"] = password }, cancellationToken).ConfigureAwait(false);
+        var credentials = new JsonObject { ["username"] = user, ["password"] = password };
+        var response = await SendForTestAsync(HttpMethod.Post, "/_open/auth", credentials, RequestTimeout, cancellationToken)
+            .ConfigureAwait(false);
         return response.IsSuccess && response.Json?["jwt"]?.ToString() is { } token
             ? token
             : throw new ArangoRequestException($"POST /_open/auth for {user} at {Name}: {response}") { Response = response };

@@ -62,15 +62,17 @@ internal sealed class ArangoTopologyClient(
     /// <summary>Notes what the calling test creates, so that it is no leftover.</summary>
     public void AddItemOfTest(string kind, string database, string name) => topology.AddItemOfTest(kind, $"{database}/{name}");
 
-    public TestDatabase CreateDatabase(Instance instance, DatabaseLogin login) => new(login, topology, [instance], clients)
-    {
-        OnCreating = (kind, name) => AddItemOfTest(kind, login.Database, name),
-        OnClientCreated = client =>
+    public TestDatabase CreateDatabase(IReadOnlyList<Instance> servers, DatabaseLogin login, string realm = "") =>
+        new(login, topology, servers, clients)
         {
-            _databaseClients.Add(client);
-            instance.AddTestClient(client);
-        },
-    };
+            Realm = realm,
+            OnCreating = (kind, name) => AddItemOfTest(kind, login.Database, name),
+            OnClientCreated = client =>
+            {
+                _databaseClients.Add(client);
+                servers[0].AddTestClient(client);
+            },
+        };
 
     public Task<ArangoResponse> SendAsync(
         ArangoServer server, HttpMethod method, string path, JsonNode? body, IReadOnlyDictionary<string, string> headers, TimeSpan timeout, CancellationToken cancellationToken) =>

@@ -234,8 +234,8 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
 
     /// <summary>A coordinator never becomes ready when the system's collections need more copies than there are database servers.</summary>
     private static StartupOptions GetReplicationFactors(int dbServers) => dbServers == 1
-        ? StartupOptions.None.With("cluster.default-replication-factor", "1").With("cluster.system-replication-factor", "1")
-        : StartupOptions.None.With("cluster.default-replication-factor", "2");
+        ? StartupOptions.None.With("cluster.system-replication-factor", "1")
+        : StartupOptions.None;
 
     /// <summary>Clients that ask for the addresses of coordinators must not get those meant for other instances.</summary>
     private StartupOptions AddAdvertisedEndpoint(PlanContext context, StartupOptions options)

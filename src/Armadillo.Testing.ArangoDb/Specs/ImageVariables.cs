@@ -23,8 +23,9 @@ internal static class ImageVariables
         spec.Environment.GetValueOrDefault(NoAuthentication) is { Length: > 0 }
         && spec is { JwtSecretFile: null, RotatableJwtSecret: false, Template: null, Arangod.Address: null };
 
-    public static IEnumerable<string> FindWarnings(ArangoSpec spec) =>
+    public static IEnumerable<string> FindProblems(ArangoSpec spec) =>
         from variable in spec.Environment.Keys.Intersect(_replacements.Keys)
         where variable != NoAuthentication || spec.Authentication
-        select $"{variable} has no effect, because the image's entry point is bypassed. Set {_replacements[variable]} in the spec";
+        select $"{variable} has no effect, because the image's entry point is bypassed. "
+            + $"Remove it from Environment, and set {_replacements[variable]} in the spec.";
 }

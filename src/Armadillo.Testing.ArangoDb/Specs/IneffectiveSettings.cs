@@ -1,43 +1,45 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.ArangoDb.Specs;
 
 /// <summary>Finds the settings of a spec that the chosen server or a link leaves without effect.</summary>
 internal static class IneffectiveSettings
 {
-    public static IEnumerable<string> FindWarnings(ArangoSpec spec)
+    public static IEnumerable<string> Find(ArangoSpec spec)
     {
         if (spec.Arangod!.Address is not null)
         {
-            return ListLaunchSettings(spec).Select(name => $"{name} has no effect on an existing deployment");
+            return ListLaunchSettings(spec).Select(name => $"{name} has no effect on an existing deployment, so remove it to run there.");
         }
 
         if (spec.Arangod.IsEmulator && (spec.EncryptionAtRest || spec.EncryptionKeyFile is not null))
         {
             var name = spec.EncryptionAtRest ? nameof(spec.EncryptionAtRest) : nameof(spec.EncryptionKeyFile);
-            return [$"{name} encrypts nothing on the emulator, which only checks the key. Choose a real server with ARMADILLO_ARANGOD"];
+            return [$"{name} encrypts nothing on the emulator. Choose a real server with ARMADILLO_ARANGOD."];
         }
 
         return spec is { UnixSockets: true, Clients.UnixSockets: false }
-            ? [$"{nameof(spec.UnixSockets)} has no effect on a server in a container, so the library's clients use TCP"]
+            ? [$"{nameof(spec.UnixSockets)} has no effect on a server in a container. Choose an installed server with ARMADILLO_ARANGOD."]
             : [];
     }
 
-    public static IEnumerable<string> FindLinkWarnings(ArangoSpec spec, Instance server)
+    public static IEnumerable<string> FindAtLink(ArangoSpec spec, Instance server)
     {
         if (spec.EntryPointRole == ArangoRole.Agent)
         {
             yield break;
         }
 
-        var throughLink = spec.Clients.ThroughLinkOf(server);
-        if (spec.Clients.Http2 && !throughLink.Http2)
+        if (spec.Http2 && server.HasObservedLink())
         {
-            yield return $"{nameof(spec.Http2)} has no effect on a TestDatabase, because an observed connection must use HTTP/1.1";
+            yield return $"{nameof(spec.Http2)} has no effect on an observed connection, which must use HTTP/1.1. "
+                + "Remove the setting, or [ObserveConnections].";
         }
 
-        if (spec.Clients.UnixSockets && !throughLink.UnixSockets)
+        if (spec.UnixSockets && server.ClientEndpoint != server.Endpoint)
         {
-            yield return $"{nameof(spec.UnixSockets)} has no effect on a TestDatabase, because link faults and failure points need TCP. "
-                + "A server's HttpClient uses the socket, and so bypasses them";
+            yield return $"{nameof(spec.UnixSockets)} has no effect on a link, because link faults and failure points need TCP. "
+                + "Remove the setting, or use a fixture without links.";
         }
     }
 

@@ -3,16 +3,12 @@ namespace Armadillo.Testing.ArangoDb.Templates;
 /// <summary>Data directories of stopped servers, each named after its server.</summary>
 internal static class DataTemplate
 {
-    /// <summary>Returns whether a directory has the data of at least one server.</summary>
-    public static bool HasServers(string directory) => Directory.Exists(directory)
-        && Enum.GetValues<ArangoRole>().Any(role => Directory.EnumerateDirectories(directory, $"{role.ToRoleName()}-*").Any());
-
     /// <summary>Returns whether a directory was written by <c>arangodump</c>, and is no template.</summary>
     public static bool IsDump(string directory) =>
         Directory.Exists(directory) && !HasServers(directory) && Directory.EnumerateFiles(directory, "*.structure.json").Any();
 
     /// <summary>Returns why servers cannot start with this data.</summary>
-    public static IEnumerable<string> FindProblems(string directory, int expectedAgentCount, bool hasRandomSecret)
+    public static IEnumerable<string> FindProblems(string directory, ArangoRole roleWithData, int expectedAgentCount, bool hasRandomSecret)
     {
         if (!Directory.Exists(directory))
         {
@@ -20,7 +16,15 @@ internal static class DataTemplate
             yield break;
         }
 
-        var agentCount = Directory.GetDirectories(directory, $"{ArangoRole.Agent.ToRoleName()}-*").Length;
+        if (CountServers(directory, roleWithData) == 0)
+        {
+            yield return $"The Template '{directory}' has no directory {roleWithData.ToRoleName()}-1, so the servers would be empty. "
+                + $"{nameof(ArangoTopology.SaveAsTemplateAsync)} writes a template. For JSON and AQL files, "
+                + $"set Migrations = [ArangoMigration.FromDirectory(\"{directory}\")] instead.";
+            yield break;
+        }
+
+        var agentCount = CountServers(directory, ArangoRole.Agent);
         if (agentCount != expectedAgentCount)
         {
             yield return $"The number of agents cannot change: the template '{directory}' has {agentCount}, the spec {expectedAgentCount}.";
@@ -58,4 +62,10 @@ internal static class DataTemplate
             }
         },
         cancellationToken);
+
+    /// <summary>Returns whether a directory has the data of at least one server.</summary>
+    private static bool HasServers(string directory) => Enum.GetValues<ArangoRole>().Any(role => CountServers(directory, role) > 0);
+
+    private static int CountServers(string directory, ArangoRole role) =>
+        Directory.GetDirectories(directory, $"{role.ToRoleName()}-*").Length;
 }

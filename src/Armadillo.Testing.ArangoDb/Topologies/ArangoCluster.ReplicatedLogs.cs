@@ -6,15 +6,20 @@ namespace Armadillo.Testing.ArangoDb;
 public sealed partial class ArangoCluster
 {
     /// <summary>Creates a replicated log and waits until it is ready. Mark the test with <see cref="RequiresReplicatedLogsAttribute"/>.</summary>
-    /// <param name="database">A database with replication version 2.</param>
+    /// <param name="database">
+    /// A database with replication version 2. Default: the running test's <see cref="TestDatabase"/>, or else the fixture's database.
+    /// </param>
     /// <param name="participants">Default: three database servers, or as many as there are.</param>
     /// <param name="writeConcern">Number of participants that must have an entry before it is committed. Default: 2.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="ArgumentException">The database does not exist.</exception>
     public async Task<ReplicatedLog> CreateReplicatedLogAsync(
-        string database, IReadOnlyList<ArangoServer>? participants = null, int writeConcern = 2, CancellationToken cancellationToken = default)
+        string? database = null,
+        IReadOnlyList<ArangoServer>? participants = null,
+        int writeConcern = 2,
+        CancellationToken cancellationToken = default)
     {
-        ArgumentException.ThrowIfNullOrEmpty(database);
+        database = DefaultDatabase.Resolve(database);
         if (await Agency.ReadAsync(AgencyPath.Plan / "Databases" / database, cancellationToken).ConfigureAwait(false) is null)
         {
             throw new ArgumentException(
@@ -29,11 +34,15 @@ public sealed partial class ArangoCluster
 
     /// <summary>Returns the replicated logs that store the shards of a collection.</summary>
     /// <param name="collection">Name of a collection.</param>
-    /// <param name="database">A database with replication version 2.</param>
+    /// <param name="database">
+    /// A database with replication version 2. Default: the running test's <see cref="TestDatabase"/>, or else the fixture's database.
+    /// </param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <returns>The log of each shard, by the shard's name.</returns>
-    public async Task<IReadOnlyDictionary<string, ReplicatedLog>> GetReplicatedLogsAsync(string collection, string database, CancellationToken cancellationToken = default)
+    public async Task<IReadOnlyDictionary<string, ReplicatedLog>> GetReplicatedLogsAsync(
+        string collection, string? database = null, CancellationToken cancellationToken = default)
     {
+        database = DefaultDatabase.Resolve(database);
         var plan = await Agency.ReadAsync(AgencyPath.Plan, cancellationToken).ConfigureAwait(false);
         var plannedCollection = (plan?["Collections"]?[database] as JsonObject ?? []).Select(c => c.Value).FirstOrDefault(c => c?["name"]?.ToString() == collection)
             ?? throw new ArgumentException($"There is no collection '{collection}' in the database '{database}'.", nameof(collection));
@@ -49,7 +58,8 @@ public sealed partial class ArangoCluster
     }
 
     /// <summary>Makes the participants of all replicated logs of a collection elect leaders again, and waits until the collection can be used.</summary>
-    public async Task ReelectLeadersAsync(string collection, string database, CancellationToken cancellationToken = default)
+    /// <inheritdoc cref="GetReplicatedLogsAsync" path="/param"/>
+    public async Task ReelectLeadersAsync(string collection, string? database = null, CancellationToken cancellationToken = default)
     {
         var logs = await GetReplicatedLogsAsync(collection, database, cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(logs.Values.Select(log => log.ForceElectionAsync(cancellationToken))).ConfigureAwait(false);

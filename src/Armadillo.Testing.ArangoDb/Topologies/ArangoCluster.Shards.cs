@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Shards;
 
 namespace Armadillo.Testing.ArangoDb;
@@ -9,12 +10,22 @@ public sealed partial class ArangoCluster
 
     /// <summary>Returns the leader and the followers of each shard, and which servers are in sync.</summary>
     /// <param name="collection">Default: all collections, also those of the system.</param>
-    /// <param name="database">Default: all databases.</param>
+    /// <param name="database">Default: the running test's <see cref="TestDatabase"/>, or else the fixture's database.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    public async Task<IReadOnlyList<Shard>> GetShardsAsync(string? collection = null, string? database = null, CancellationToken cancellationToken = default)
+    /// <exception cref="ArgumentException">The database is omitted, and only other databases have the collection.</exception>
+    public async Task<IReadOnlyList<Shard>> GetShardsAsync(
+        string? collection = null, string? database = null, CancellationToken cancellationToken = default)
     {
-        var values = await Agency.ReadAsync([AgencyPath.Plan / "Collections", AgencyPath.Current / "Collections"], cancellationToken).ConfigureAwait(false);
-        return ShardParser.Parse(values[0], values[1], Servers, database, collection);
+        var name = DefaultDatabase.Resolve(database);
+        var all = await GetAllShardsAsync(cancellationToken).ConfigureAwait(false);
+        var named = all.Where(shard => collection is null || shard.Collection == collection).ToList();
+        var shards = named.FindAll(shard => shard.Database == name);
+        if (database is null && shards.Count == 0 && named.Count > 0)
+        {
+            throw new ArgumentException(DescribeMissing(all, collection, name), nameof(collection));
+        }
+
+        return shards;
     }
 
     /// <summary>Waits until every shard is led by its planned leader and all its followers have all data.</summary>
@@ -32,13 +43,24 @@ public sealed partial class ArangoCluster
     /// </para>
     /// </remarks>
     /// <param name="collection">Default: all collections, also those of the system.</param>
-    /// <param name="database">Default: all databases.</param>
+    /// <param name="database">
+    /// Default: the running test's <see cref="TestDatabase"/>, or else the fixture's database. Without a collection, all databases.
+    /// </param>
     /// <param name="timeout">Default: 2 minutes; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">There is no such collection or database.</exception>
     /// <exception cref="WaitTimeoutException">The shards were not in sync in time; the message lists the shards that are not.</exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
-    public Task WaitUntilInSyncAsync(string? collection = null, string? database = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        _agency.WaitForAsync(
+    public async Task WaitUntilInSyncAsync(
+        string? collection = null, string? database = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        if (collection is not null || database is not null)
+        {
+            database = DefaultDatabase.Resolve(database);
+            await GetExistingShardsAsync(collection, database, cancellationToken).ConfigureAwait(false);
+        }
+
+        await _agency.WaitForAsync(
             [AgencyPath.Plan / "Collections", AgencyPath.Current / "Collections", AgencyPath.Target, AgencyPath.Supervision / "Health"],
             $"the shards of {collection ?? "all collections"} are in sync",
             values =>
@@ -54,7 +76,8 @@ public sealed partial class ArangoCluster
                     : string.Join("; ", shards.Where(shard => !shard.IsInSync));
             },
             timeout ?? SyncTimeout,
-            cancellationToken);
+            cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Waits until the cluster has nothing left to do of its own: no job of the supervision is open, and all shards are in sync.</summary>
     /// <param name="timeout">Default: 2 minutes; multiplied by the option TimeoutMultiplier.</param>
@@ -132,7 +155,8 @@ public sealed partial class ArangoCluster
     {
         ValidateServer(server, ArangoRole.DbServer);
         await WaitForSuccessorsAsync(server, timeout ?? SyncTimeout, cancellationToken).ConfigureAwait(false);
-        var ledShards = (await GetShardsAsync(cancellationToken: cancellationToken).ConfigureAwait(false)).Where(shard => shard.Leader == server && !shard.IsDistributedLikeAnother).ToList();
+        var ledShards = (await GetAllShardsAsync(cancellationToken).ConfigureAwait(false))
+            .Where(shard => shard.Leader == server && !shard.IsDistributedLikeAnother).ToList();
         return await Changes.ApplyAsync(
             $"leadership of {server.Name} resigned",
             token => RunJobAsync("resignLeadership", new JsonObject { ["server"] = server.Id, ["undoMoves"] = false }, timeout, token),
@@ -180,6 +204,35 @@ public sealed partial class ArangoCluster
     /// <exception cref="WaitTimeoutException">The job did not finish in time.</exception>
     public Task<ClusterJob> WaitForJobAsync(string id, TimeSpan? timeout = null, CancellationToken cancellationToken = default) => _jobs.WaitAsync(id, timeout, cancellationToken);
 
+    /// <summary>Returns the shards of all databases.</summary>
+    internal async Task<IReadOnlyList<Shard>> GetAllShardsAsync(CancellationToken cancellationToken)
+    {
+        var values = await Agency.ReadAsync([AgencyPath.Plan / "Collections", AgencyPath.Current / "Collections"], cancellationToken)
+            .ConfigureAwait(false);
+        return ShardParser.Parse(values[0], values[1], Servers, database: null, collection: null);
+    }
+
+    private static string DescribeMissing(IReadOnlyList<Shard> all, string? collection, string database)
+    {
+        var existing = all.Where(shard => shard.Database == database).Select(shard => shard.Collection).ToList();
+        if (collection is null || existing.Count == 0)
+        {
+            return $"There is no database '{database}'.";
+        }
+
+        return all.FirstOrDefault(shard => shard.Collection == collection) is { } other
+            ? $"The collection '{collection}' is not in the database '{database}', but in '{other.Database}'. "
+                + "Pass the one that you mean as the argument 'database'."
+            : MissingCollection.Describe(collection, database, existing);
+    }
+
+    private async Task<List<Shard>> GetExistingShardsAsync(string? collection, string database, CancellationToken cancellationToken)
+    {
+        var all = await GetAllShardsAsync(cancellationToken).ConfigureAwait(false);
+        var shards = all.Where(shard => shard.Database == database && (collection is null || shard.Collection == collection)).ToList();
+        return shards.Count > 0 ? shards : throw new ArgumentException(DescribeMissing(all, collection, database));
+    }
+
     private async Task<ClusterJob> RunJobAsync(string command, JsonObject body, TimeSpan? timeout, CancellationToken cancellationToken) =>
         await WaitForJobAsync(await BeginJobAsync(command, body, cancellationToken).ConfigureAwait(false), timeout, cancellationToken).ConfigureAwait(false);
 
@@ -210,7 +263,7 @@ public sealed partial class ArangoCluster
             return;
         }
 
-        var currentShards = await GetShardsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var currentShards = await GetAllShardsAsync(cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(currentShards
             .Where(shard => shard.Leader != server && shard.Followers.Contains(server) && ledShards.Any(ledShard => ledShard.Name == shard.Name))
             .Select(shard => MoveShardAsync(shard, server, null, cancellationToken))).ConfigureAwait(false);

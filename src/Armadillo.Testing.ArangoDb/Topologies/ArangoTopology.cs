@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Changes;
+using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Deployments;
 using Armadillo.Testing.ArangoDb.Dumps;
 using Armadillo.Testing.ArangoDb.FailurePoints;
@@ -27,6 +28,8 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         _connection = new ArangoTopologyClient(topology, spec.CreateSecrets().GetToken(topology.Workspace.Directory), clients, time);
         _session = spec.RenewToken is { } renewToken ? new UserSession(Token!, renewToken, token => _connection.Token = token, time) : null;
         Spec = spec;
+        DefaultDatabase = new DefaultDatabase(spec.Database ?? DatabaseLogin.SystemDatabase, () => GetInstances(topology, spec));
+        TestUsers = new TestUsers(this);
         _servers = new ServerList(() => GetInstances(topology, spec), CreateServer);
         TopologyFailurePoints = new TopologyFailurePoints(topology, Servers, spec.GetStartupFailurePoints);
         Changes = new TemporaryChanges(topology);
@@ -35,7 +38,8 @@ public abstract partial class ArangoTopology : IAsyncDisposable
 
         ArangoServer CreateServer(Instance instance)
         {
-            var server = new ArangoServer(instance, _connection, spec.Arangod!, spec.GetLogin(topology.Workspace.Directory));
+            var login = spec.GetLogin(topology.Workspace.Directory);
+            var server = new ArangoServer(instance, _connection, spec.Arangod!, login, DefaultDatabase);
             instance.FailurePoints.UseServer(new ServerFailurePoints(server, () => TopologyFailurePoints!));
             return server;
         }
@@ -59,6 +63,10 @@ public abstract partial class ArangoTopology : IAsyncDisposable
     internal AbandonedTransactions? AbandonedTransactions { get; set; }
 
     internal TemporaryChanges Changes { get; }
+
+    internal DefaultDatabase DefaultDatabase { get; }
+
+    internal TestUsers TestUsers { get; }
 
     /// <summary>All events of the topology.</summary>
     public EventLog Events => Topology.Events;

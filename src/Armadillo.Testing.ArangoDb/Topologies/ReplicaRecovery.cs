@@ -62,7 +62,7 @@ internal sealed class ReplicaRecovery(ArangoCluster cluster)
             }
         }
 
-        var shards = await cluster.GetShardsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var shards = await cluster.GetAllShardsAsync(cancellationToken).ConfigureAwait(false);
         var lagging = shards
             .Where(shard => shard.Leader is { } leader && servers.Contains(leader))
             .FirstOrDefault(shard => !(shard with { Followers = [.. shard.Followers.Intersect(servers)] }).IsInSync);
@@ -76,7 +76,7 @@ internal sealed class ReplicaRecovery(ArangoCluster cluster)
             return null;
         }
 
-        var shards = await cluster.GetShardsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var shards = await cluster.GetAllShardsAsync(cancellationToken).ConfigureAwait(false);
         var probes = shards.Where(shard => shard.Leader == server).Select(shard => ProbeAsync(server, shard, cancellationToken));
         var refusal = (await Task.WhenAll(probes).ConfigureAwait(false)).OfType<string>().FirstOrDefault();
         if (refusal is null)

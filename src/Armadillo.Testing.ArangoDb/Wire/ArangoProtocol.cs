@@ -18,6 +18,9 @@ internal sealed class ArangoProtocol : HttpWireProtocol, IWireProtocol
             && keywords.GetValueOrDefault("Server", "").StartsWith("http", StringComparison.OrdinalIgnoreCase),
     };
 
+    /// <inheritdoc/>
+    StatementRoles IWireProtocol.RolesWithoutDatabase => StatementRoles.Login;
+
     protected override ProtocolRequest Describe(ProtocolRequest request, string? body)
     {
         var call = new ApiCall(request, body);
@@ -42,7 +45,8 @@ internal sealed class ArangoProtocol : HttpWireProtocol, IWireProtocol
             return DescribeDocuments(call, documents);
         }
 
-        return _transactions.Describe(call) ?? SchemaRequests.Describe(call) ?? AgencyCalls.Describe(call) ?? request;
+        return _transactions.Describe(call) ?? SchemaRequests.Describe(call) ?? AgencyCalls.Describe(call)
+            ?? LoginRequests.Describe(call) ?? request;
     }
 
     protected override string FindDatabase(HttpRequestTarget target) =>

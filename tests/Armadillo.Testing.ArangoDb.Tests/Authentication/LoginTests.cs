@@ -67,9 +67,10 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public async Task The_variables_of_the_image_turn_authentication_off_or_get_a_warning()
+    public async Task The_variables_of_the_image_turn_authentication_off_or_fail_the_start()
     {
-        var variables = new Dictionary<string, string> { ["ARANGO_NO_AUTH"] = "1", ["ARANGO_ROOT_PASSWORD_FILE"] = "secret" };
+        var variables = new Dictionary<string, string> { ["ARANGO_NO_AUTH"] = "1" };
+        var withFile = Lab.SingleServer with { Environment = new Dictionary<string, string> { ["ARANGO_ROOT_PASSWORD_FILE"] = "secret" } };
         await using var lab = new Lab();
         await using var single = await lab.Starter.StartAsync(Lab.SingleServer with { Environment = variables });
 
@@ -77,8 +78,7 @@ public sealed class LoginTests
 
         Assert.False(settings.ContainsKey("User"));
         Assert.Equal(HttpStatusCode.OK, await ListCollectionsAsync(settings));
-        var warning = Assert.Single(single.Topology.Events.Events.OfType<Note>(), note => note.IsWarning);
-        Assert.StartsWith("ARANGO_ROOT_PASSWORD_FILE has no effect", warning.Text, StringComparison.Ordinal);
+        Assert.Matches("ARANGO_ROOT_PASSWORD_FILE.*set Password", Assert.Throws<SpecException>(withFile.ToTopologySpec).Message);
     }
 
     [Fact]

@@ -47,7 +47,7 @@ public sealed class ResetTests
         await tests.RunAsync(async () =>
         {
             Assert.Same(first, fixture.Topology);
-            Assert.All(await fixture.Cluster.GetShardsAsync(), shard => Assert.True(shard.IsInSync, shard.ToString()));
+            Assert.All(await fixture.Cluster.GetAllShardsAsync(default), shard => Assert.True(shard.IsInSync, shard.ToString()));
             await AssertSeededOrdersAsync(fixture.Coordinators[0]);
             await Shop.SendAsync(fixture.Cluster, "DELETE /_api/database/shop");
         });
@@ -107,13 +107,13 @@ public sealed class ResetTests
 
         await tests.RunAsync(async () =>
         {
-            await fixture.Cluster.WaitUntilInSyncAsync("locks");
-            await (await fixture.Cluster.GetShardsAsync("locks"))[0].Followers[0].KillAsync();
+            await fixture.Cluster.WaitUntilInSyncAsync("locks", "shop");
+            await (await fixture.Cluster.GetShardsAsync("locks", "shop"))[0].Followers[0].KillAsync();
             await Shop.SendAsync(fixture.Cluster, "POST /_db/shop/_api/document/locks {}");
-            Assert.False((await fixture.Cluster.GetShardsAsync("locks"))[0].IsInSync);
+            Assert.False((await fixture.Cluster.GetShardsAsync("locks", "shop"))[0].IsInSync);
         });
 
-        Assert.True((await fixture.Cluster.GetShardsAsync("locks"))[0].IsInSync);
+        Assert.True((await fixture.Cluster.GetShardsAsync("locks", "shop"))[0].IsInSync);
     }
 
     [Fact]

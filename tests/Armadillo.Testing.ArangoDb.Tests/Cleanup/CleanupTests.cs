@@ -220,7 +220,6 @@ public sealed class CleanupTests : IAsyncLifetime
             Agents = 1,
             Coordinators = 2,
             ResetData = false,
-            AllowListingDatabases = false,
             Options = Lab.TestedArangod.IsEmulator ? StartupOptions.None.With("emulator.failure-tests", "false") : StartupOptions.None,
         };
 

@@ -94,18 +94,6 @@ public sealed class WithoutResetTests
     }
 
     [Fact]
-    public async Task Only_a_test_that_is_refused_the_list_of_databases_is_told_the_setting()
-    {
-        await using var tests = new TestSeries<OneServer>(() => new());
-
-        var listing = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/database"));
-        var other = await tests.RunThrowingAsync<TestDatabase>(database => database.HttpClient.GetStringAsync("/_api/collection"));
-
-        Assert.Matches("hint: GET /_api/database got status 401.*ArangoDb:AllowListingDatabases", listing);
-        Assert.DoesNotContain("hint:", other, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_failed_test_is_told_what_earlier_tests_have_written_to_an_agency()
     {
         await using var tests = new TestSeries<OneAgent>(() => new());
@@ -120,8 +108,7 @@ public sealed class WithoutResetTests
 
     internal class OneServer : PlainFixtureTests.OneServer
     {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) =>
-            base.Configure(spec) with { ResetData = false, AllowListingDatabases = false };
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => base.Configure(spec) with { ResetData = false };
     }
 
     private sealed class Seeded : OneServer

@@ -126,16 +126,15 @@ public sealed class SpecConfigurationTests
     [Fact]
     public void A_value_from_code_wins_over_a_setting_even_if_it_is_the_default()
     {
-        using var services = Build(
-            ("ArangoDb:ResetData", "false"), ("ArangoDb:AllowListingDatabases", "false"), ("ArangoDb:Cluster:FastElections", "true"));
+        using var services = Build(("ArangoDb:ResetData", "false"), ("ArangoDb:Cluster:FastElections", "true"));
 
-        Assert.Equal((false, false, true), Apply(new ClusterSpec()));
-        Assert.Equal((true, true, false), Apply(new ClusterSpec { ResetData = true, AllowListingDatabases = true, FastElections = false }));
+        Assert.Equal((false, true), Apply(new ClusterSpec()));
+        Assert.Equal((true, false), Apply(new ClusterSpec { ResetData = true, FastElections = false }));
 
-        (bool, bool, bool) Apply(ClusterSpec fromCode)
+        (bool, bool) Apply(ClusterSpec fromCode)
         {
             var spec = (ClusterSpec)SystemSettings.ApplyToServer(services, fromCode);
-            return (spec.ResetData, spec.AllowListingDatabases, spec.FastElections);
+            return (spec.ResetData, spec.FastElections);
         }
     }
 

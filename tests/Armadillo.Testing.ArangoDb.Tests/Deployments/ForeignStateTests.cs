@@ -9,6 +9,7 @@ namespace Armadillo.Testing.ArangoDb.Tests.Deployments;
 public sealed class ForeignStateTests(ForeignStateTests.Deployment shared) : IClassFixture<ForeignStateTests.Deployment>, IAsyncLifetime
 {
     private const string Later = "2100-01-01T00:00:00Z";
+    private const string Theirs = "removeServer::noRetry";
 
     private readonly Lab _lab = new();
     private ArangoCluster _run = null!;
@@ -32,12 +33,12 @@ public sealed class ForeignStateTests(ForeignStateTests.Deployment shared) : ICl
         var random = new Random(7);
         var runs = new List<(ArangoCluster Run, TestDatabase Database)>();
         var dumps = new Dictionary<string, string>();
-        await using var theirs = await Operator.FailurePoints.SetAsync(Coordinator, "theirs");
+        await using var theirs = await Operator.FailurePoints.SetAsync(Coordinator, Theirs);
         for (var round = 0; round < 3; round++)
         {
             var run = await ConnectAsync();
             runs.Add((run, await TestDatabaseFactory.CreateAsync(run, CancellationToken.None)));
-            await run.FailurePoints.SetAsync(ArangoRole.Coordinator, "theirs");
+            await run.FailurePoints.SetAsync(ArangoRole.Coordinator, Theirs);
 
             // It has a similar name, and belongs to the user of the test.
             var name = round == 0 ? $"test_{random.GetHexString(32, lowercase: true)}" : $"{runs[^1].Database.Name}_{random.Next(9)}";
@@ -78,26 +79,26 @@ public sealed class ForeignStateTests(ForeignStateTests.Deployment shared) : ICl
     [Fact]
     public async Task Clearing_all_failure_points_keeps_those_of_others()
     {
-        await using var theirs = await Operator.FailurePoints.SetAsync(Coordinator, "theirs");
+        await using var theirs = await Operator.FailurePoints.SetAsync(Coordinator, Theirs);
         var mine = await _run.FailurePoints.SetAsync(ServerSelection.Running, "mine");
 
         await _run.FailurePoints.ClearAsync();
 
         Assert.True(mine.IsCleared);
-        Assert.Equal(["theirs"], await Operator.FailurePoints.ListAsync(Coordinator));
-        AssertSaysSo("failure point theirs");
+        Assert.Equal([Theirs], await Operator.FailurePoints.ListAsync(Coordinator));
+        AssertSaysSo($"failure point {Theirs}");
     }
 
     [Fact]
     public async Task Disposing_a_cleared_failure_point_keeps_one_of_its_name_that_others_have_set_since()
     {
-        var mine = await _run.FailurePoints.SetAsync(ArangoRole.Coordinator, "reused");
+        var mine = await _run.FailurePoints.SetAsync(ArangoRole.Coordinator, Theirs);
         await _run.FailurePoints.ClearAsync();
-        await using var theirs = await Operator.FailurePoints.SetAsync(Coordinator, "reused");
+        await using var theirs = await Operator.FailurePoints.SetAsync(Coordinator, Theirs);
 
         await mine.DisposeAsync();
 
-        Assert.Equal(["reused"], await Operator.FailurePoints.ListAsync(Coordinator));
+        Assert.Equal([Theirs], await Operator.FailurePoints.ListAsync(Coordinator));
     }
 
     [Theory]

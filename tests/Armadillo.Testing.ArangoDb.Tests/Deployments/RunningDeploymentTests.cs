@@ -32,7 +32,7 @@ public sealed class RunningDeploymentTests(SharedCluster shared) : IClassFixture
         Assert.Equal("used", (await shared.Cluster.Agency.ReadAsync("arango/Testing/deployment"))!.ToString());
         await using (await cluster.ResignLeadershipAsync(cluster.DbServers[0]))
         {
-            Assert.DoesNotContain(await cluster.GetShardsAsync(), shard => shard.Leader == cluster.DbServers[0]);
+            Assert.DoesNotContain(await cluster.GetAllShardsAsync(default), shard => shard.Leader == cluster.DbServers[0]);
         }
 
         var skip = await Assert.ThrowsAsync<TestSkippedException>(() => cluster.DbServers[0].KillAsync());

@@ -44,8 +44,6 @@ public sealed class FailurePointEffectTests
 
     [Theory]
     [InlineData("FailAfterAllCommits", "a real server differs from the emulator: there, the failure point FailAfterAllCommits acts only")]
-    [InlineData("RocksDBCollection::insertFail1Alwys", "The nearest name that it knows is RocksDBCollection::insertFail1Always")]
-    [InlineData("removeServer::noRetry", "does nothing on a server with the role SingleServer. Set it on one with the role Coordinator")]
     [InlineData("RocksDBCollection::insertFail2", "fails only about 6 of 1,000 writes")]
     public async Task The_output_says_when_a_failure_point_does_not_act_as_expected(string name, string warning)
     {
@@ -60,9 +58,29 @@ public sealed class FailurePointEffectTests
     }
 
     [Fact]
-    public async Task A_point_in_the_startup_options_acts_from_the_start_and_an_unknown_one_gets_a_warning()
+    public async Task A_point_that_would_do_nothing_is_refused_and_skips_no_test()
     {
-        var options = StartupOptions.None.With("server.failure-point", "RocksDBCollection::insertFail2Always", "quueFull");
+        await using var lab = new Lab();
+        await using var single = await lab.Starter.StartAsync(Lab.SingleServer);
+        var atStart = Lab.SingleServer with { Options = StartupOptions.None.With("server.failure-point", "quueFull") };
+
+        Assert.Contains("it knows is RocksDBCollection::insertFail1Always", await RefuseAsync("RocksDBCollection::insertFail1Alwys"));
+        Assert.Contains("Set it on one with the role Coordinator", await RefuseAsync("removeServer::noRetry"));
+        Assert.Contains("it knows is queueFull", Assert.Throws<SpecException>(atStart.ToTopologySpec).Message);
+        Assert.Empty(await single.FailurePoints.ListAsync(single.Server));
+
+        async Task<string> RefuseAsync(string name)
+        {
+            var refusal = await Assert.ThrowsAsync<FailurePointException>(() => single.FailurePoints.SetAsync(single.Server, name));
+            Assert.False(TestSkippedException.Skips(refusal));
+            return refusal.Message;
+        }
+    }
+
+    [Fact]
+    public async Task A_point_in_the_startup_options_acts_from_the_start()
+    {
+        var options = StartupOptions.None.With("server.failure-point", "RocksDBCollection::insertFail2Always");
         await using var lab = new Lab();
         await using var single = await lab.Starter.StartAsync(Lab.SingleServer with { Options = options });
         await single.Server.CreateCollectionAsync("orders");
@@ -70,8 +88,6 @@ public sealed class FailurePointEffectTests
         var failure = await Assert.ThrowsAsync<ArangoRequestException>(() => single.Server.InsertAsync("orders", new JsonObject()));
 
         Assert.Equal(22, failure.Response!.ErrorNumber);
-        var warning = Assert.Single(single.Topology.Events.Events.OfType<Note>(), note => note.IsWarning);
-        Assert.EndsWith("The nearest name that it knows is queueFull", warning.Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -43,6 +43,17 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
     });
 
     [Fact]
+    public Task The_request_for_a_token_is_the_login_and_belongs_to_no_database() => servers.Tests.RunAsync(async () =>
+    {
+        var fixture = servers.Tests.Fixture;
+        await fixture.FailurePoints.SetAsync(Requests.Login, ArangoErrors.Unavailable.Once());
+
+        await Database.QueryAsync("RETURN 1");
+        await Assert.ThrowsAsync<ArangoRequestException>(() => fixture.Server.LogInAsync(Database.User, Database.Password));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Database.FailurePoints.SetAsync(Requests.Login, ArangoErrors.Unavailable));
+    });
+
+    [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
     public Task A_lock_timeout_is_like_the_real_one() => servers.Tests.RunAsync(async () =>
     {

@@ -95,7 +95,7 @@ public sealed class DumpTests(MigrationServer server) : IClassFixture<MigrationS
     [InlineData(12, "books.data.json", "counts 12 documents, but their file is missing")]
     [InlineData(0, "books.data.json", "the dump lacks its file of documents")]
     [InlineData(0, $"books_{Hash}.0.data.json", null)]
-    public async Task A_file_that_the_dump_should_have_is_named(int statedCount, string otherFile, string? expected)
+    public async Task A_file_that_the_dump_should_have_fails_the_start(int statedCount, string otherFile, string? expected)
     {
         using var folder = new DataFolder
         {
@@ -104,10 +104,9 @@ public sealed class DumpTests(MigrationServer server) : IClassFixture<MigrationS
             ["loans.structure.json"] = $$$"""{"parameters":{"cid":"6","name":"loans","count":{{{statedCount}}}}}""",
         };
 
-        var migrated = await server.MigrateAsync(folder.Migration);
+        var failure = await Record.ExceptionAsync(() => server.MigrateAsync(folder.Migration));
 
-        Assert.Equal(expected is null ? 0 : 1, migrated.Warnings.Count());
-        Assert.All(migrated.Warnings, warning => Assert.Contains(expected!, warning, StringComparison.Ordinal));
+        Assert.Matches(expected ?? "^$", failure?.Message ?? "");
     }
 
     [Theory]

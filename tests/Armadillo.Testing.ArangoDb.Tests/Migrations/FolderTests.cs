@@ -97,17 +97,32 @@ public sealed class FolderTests(MigrationServer server) : IClassFixture<Migratio
 
     [Theory]
     [InlineData("members.json", """{"members":[{"name":"Ann"},{"name":"Bob"}]}""", "members.json is one document")]
-    [InlineData("books.jsonl", "{}", "were all loaded into books")]
-    [InlineData("authors.structure.json", """{"name":"members"}""", "named members as the attribute 'name' says")]
-    [InlineData("books.structure.json", """{"indexes":[{"fields":["isbn"],"Unique":true}]}""", "'Unique' was ignored")]
+    [InlineData("books.jsonl", "{}", "would all be loaded into books")]
+    [InlineData("books.structure.json", """{"indexes":[{"fields":["isbn"],"uniqe":true}]}""", "Write 'unique'")]
+    [InlineData("books.structure.json", """{"indexes":[{"type":"geo","fields":["at"],"geojson":true}]}""", "Write 'geoJson'")]
+    [InlineData("books.structure.json", """{"replicationfactor":2}""", "Write 'replicationFactor'")]
     [InlineData("members.json", """{"_id":"authors/1"}""", "_id names the collection authors")]
-    public async Task A_likely_mistake_gets_a_warning(string name, string content, string expected)
+    [InlineData("members.json", """{"_id":7}""", "members.json, line 1: the server would ignore this _id")]
+    [InlineData("indexes.js", "db.books.ensureIndex({})", "indexes.js would be left out")]
+    [InlineData("old/books.json", "{}", "Add ArangoMigration.FromDirectory")]
+    [InlineData("_users.json", """{"user":"ann"}""", "_users is a system collection")]
+    public async Task What_would_not_be_loaded_as_it_is_written_fails_the_start(string name, string content, string expected)
     {
         using var folder = new DataFolder { ["books.json"] = "{}", [name] = content };
 
-        var migrated = await server.MigrateAsync(folder.Migration);
+        Assert.Contains(expected, await server.FailAsync(folder.Migration), StringComparison.Ordinal);
+    }
 
-        Assert.Contains(expected, Assert.Single(migrated.Warnings), StringComparison.Ordinal);
+    [Fact]
+    public async Task Keys_that_would_bypass_a_schema_fail_the_start()
+    {
+        using var folder = new DataFolder
+        {
+            ["books.structure.json"] = """{"keyOptions":{"allowUserKeys":false},"schema":{"rule":{"required":["title"]}}}""",
+            ["books.json"] = """{"_key":"emma"}""",
+        };
+
+        Assert.Contains("Remove _key", await server.FailAsync(folder.Migration), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -129,23 +144,21 @@ public sealed class FolderTests(MigrationServer server) : IClassFixture<Migratio
     }
 
     [Fact]
-    public async Task Whatever_is_not_loaded_is_named()
+    public async Task Documentation_copies_and_subdirectories_with_a_migration_are_no_mistakes()
     {
         using var folder = new DataFolder
         {
-            ["books.json"] = """{"_id":7}""",
+            ["books.json"] = "{}",
             ["books.json.gz"] = """{"title":"copy"}""",
-            ["books.structure.json"] = """{"replicationfactor":2}""",
-            ["members.csv"] = "name",
-            ["old/books.json"] = "{}",
-            ["_users.json"] = """{"user":"ann"}""",
+            ["authors.structure.json"] = """{"name":"writers"}""",
+            ["more/members.json"] = "{}",
+            ["docs/notes.md"] = "",
             ["README.md"] = "",
         };
 
-        var migrated = await server.MigrateAsync(folder.Migration);
+        var migrated = await server.MigrateAsync(folder.Migration, ArangoMigration.FromDirectory(Path.Combine(folder.Path, "more")));
 
-        string[] expected = ["books.json, line 1: _id", "books.json.gz was not", "'replicationfactor'", "members.csv", "old was", "_users"];
-        Assert.All(expected, text => Assert.Single(migrated.Warnings, warning => warning.Contains(text, StringComparison.Ordinal)));
+        Assert.Matches("^[^|]*named writers[^|]*[|][^|]*books.json.gz was not[^|]*$", string.Join('|', migrated.Warnings));
         Assert.Contains("README.md", Assert.Single(migrated.Remarks, remark => !remark.IsWarning).Text, StringComparison.Ordinal);
         Assert.Equal("[null]", await migrated.QueryAsync("FOR b IN books RETURN b.title"));
     }

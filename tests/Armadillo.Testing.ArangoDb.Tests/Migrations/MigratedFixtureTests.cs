@@ -119,7 +119,7 @@ public sealed class MigratedFixtureTests
     }
 
     [Fact]
-    public async Task A_dump_as_the_template_is_loaded_and_other_files_get_a_warning()
+    public async Task A_dump_as_the_template_is_loaded_and_other_files_fail_the_start()
     {
         using var dump = new DataFolder
         {
@@ -130,11 +130,10 @@ public sealed class MigratedFixtureTests
         await using var lab = new Lab();
 
         await using var loaded = await lab.Starter.StartAsync(Lab.SingleServer with { Template = dump.Path });
-        await using var empty = await lab.Starter.StartAsync(Lab.SingleServer with { Template = files.Path });
+        var refusal = Assert.Throws<SpecException>((Lab.SingleServer with { Template = files.Path }).ToTopologySpec);
 
         Assert.Equal("""["emma"]""", (await loaded.Server.QueryAsync(Keys)).ToJsonString());
-        var warning = Assert.Single(empty.Topology.Events.Events.OfType<Note>(), note => note.IsWarning);
-        Assert.Contains("so the servers are empty", warning.Text, StringComparison.Ordinal);
+        Assert.Contains("set Migrations = [ArangoMigration.FromDirectory(", refusal.Message, StringComparison.Ordinal);
     }
 
     /// <summary>A fixture that other code starts gets servers of its own.</summary>

@@ -59,9 +59,12 @@ public sealed class ConnectionTests : IAsyncLifetime
 
     [Fact]
     [Trait(Needs.Trait, Needs.Enterprise)]
+    [Trait(Needs.Trait, Needs.Process)]
     public async Task Encrypted_data_can_only_be_read_with_its_key()
     {
-        await using var single = await _lab.Starter.StartAsync(Lab.SingleServer with { EncryptionKeyFile = _lab.Write("key", new string('a', 32)) });
+        // The emulator checks the key. The property EncryptionKeyFile would skip the test there, because nothing is encrypted.
+        var options = StartupOptions.None.With("rocksdb.encryption-keyfile", _lab.Write("key", new string('a', 32)));
+        await using var single = await _lab.Starter.StartAsync(Lab.SingleServer with { Options = options });
         await single.Server.RestartAsync();
 
         var crash = await Assert.ThrowsAsync<InstanceCrashedException>(

@@ -34,21 +34,13 @@ public sealed class TransportTests
 
     [Fact]
     [Trait(Needs.Trait, Needs.Process)]
-    public async Task An_observed_database_still_hits_its_points_and_the_start_names_the_price()
+    public async Task A_transport_that_the_link_cannot_use_skips_the_test()
     {
         await using var tests = new TestSeries<Observed>(() => new());
 
-        await tests.RunAsync(async () =>
-        {
-            var database = tests.Fixture.MainDatabase;
-            await database.FailurePoints.SetAsync(Requests.Any, ArangoErrors.Unavailable.Once());
+        var skip = await Assert.ThrowsAsync<TestSkippedException>(() => tests.RunAsync(() => Task.CompletedTask));
 
-            await Assert.ThrowsAsync<ArangoRequestException>(() => database.QueryAsync("RETURN 1"));
-            Assert.Collection(
-                ListWarnings(tests.Fixture.Topology),
-                warning => Assert.StartsWith("Http2 has no effect on a TestDatabase", warning, StringComparison.Ordinal),
-                warning => Assert.StartsWith("UnixSockets has no effect on a TestDatabase", warning, StringComparison.Ordinal));
-        });
+        Assert.Matches("^Http2 has no effect.* UnixSockets has no effect", skip.Message);
     }
 
     [Fact]
@@ -64,15 +56,27 @@ public sealed class TransportTests
     }
 
     [Theory]
-    [InlineData("emulator", "EncryptionAtRest")]
-    [InlineData("docker:arangodb:3.12", "UnixSockets")]
-    [InlineData("http://127.0.0.1:8529", "UnixSockets EncryptionAtRest")]
-    public void Settings_without_effect_on_the_chosen_server_are_named(string arangod, string expected)
+    [InlineData("emulator", "^EncryptionAtRest encrypts nothing")]
+    [InlineData("docker:arangodb:3.12", "^UnixSockets has no effect")]
+    [InlineData("http://127.0.0.1:8529", "^UnixSockets has no effect.* EncryptionAtRest has no effect")]
+    public void Settings_without_effect_on_the_chosen_server_skip_the_test(string arangod, string reason)
     {
         var chosen = ArangodLocator.Find(arangod, null);
         var spec = new SingleServerSpec { Arangod = chosen, Http2 = true, UnixSockets = true, EncryptionAtRest = true };
 
-        Assert.Equal(expected, string.Join(' ', IneffectiveSettings.FindWarnings(spec).Select(warning => warning.Split(' ')[0])));
+        Assert.Matches(reason, Assert.Throws<TestSkippedException>(() => StartChecks.ThrowIfIneffective(spec)).Message);
+    }
+
+    [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
+    public async Task An_option_for_queries_that_the_emulator_ignores_skips_the_test()
+    {
+        await using var lab = new Lab();
+        var options = StartupOptions.None.With("query.max-runtime", "0.2").With("query.fail-on-warning", "true");
+
+        var skip = await Assert.ThrowsAsync<TestSkippedException>(() => lab.PlanAsync(Lab.SingleServer with { Options = options }));
+
+        Assert.StartsWith("The emulator accepts query.max-runtime, but", skip.Message, StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> ListWarnings(Topology topology) =>

@@ -34,6 +34,40 @@ public sealed class FailoverTests(SharedCluster shared) : IClassFixture<SharedCl
     }
 
     [Fact]
+    public async Task A_failover_kills_the_leader_and_ends_when_a_follower_leads()
+    {
+        var cluster = shared.Cluster;
+        await using var orders = await shared.CreateCollectionAsync("orders", shards: 2, copies: 2);
+        await cluster.Coordinators[0].InsertAsync("orders", new JsonObject());
+        var before = (await cluster.GetShardsAsync("orders"))[0];
+
+        await using (await shared.DetectFailuresSoonAsync())
+        {
+            Assert.Same(before.Leader, await cluster.FailOverAsync("orders"));
+        }
+
+        Assert.Equal(InstanceState.Stopped, before.Leader!.State);
+        Assert.DoesNotContain(await cluster.GetShardsAsync("orders"), shard => shard.InSyncServers[0] == before.Leader);
+        Assert.Single(await cluster.Coordinators[0].QueryAsync("FOR o IN orders RETURN o"));
+        await before.Leader.RestartAsync();
+    }
+
+    [Fact]
+    public async Task A_collection_has_no_follower_by_default_and_a_failover_says_so()
+    {
+        var cluster = shared.Cluster;
+        await cluster.WaitUntilHealthyAsync();
+        await cluster.Coordinators[0].CreateCollectionAsync("invoices");
+
+        var single = await Assert.ThrowsAsync<InvalidOperationException>(() => cluster.FailOverAsync("invoices"));
+        var misspelled = await Assert.ThrowsAsync<ArgumentException>(() => cluster.WaitUntilInSyncAsync("invoics"));
+
+        await cluster.Coordinators[0].SendAsync(HttpMethod.Delete, "/_api/collection/invoices");
+        Assert.Contains("replicationFactor of 2 or more", single.Message, StringComparison.Ordinal);
+        Assert.Contains("The nearest name is 'invoices'", misspelled.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_write_that_was_sent_to_a_suspended_leader_reaches_its_successor()
     {
         var cluster = shared.Cluster;

@@ -18,13 +18,13 @@ public sealed class RecoveryTests
             new ClusterSpec { Arangod = Arangod.Emulator(version), Agents = 1, Database = "shop" });
         await cluster.Agency.ConfigureAsync(gracePeriod: TimeSpan.FromMinutes(5));
         await cluster.Coordinators[0].CreateCollectionAsync("orders", new JsonObject { ["numberOfShards"] = 2 }, "shop");
-        var server = (await cluster.GetShardsAsync("_users"))[0].Leader!;
+        var server = (await cluster.GetShardsAsync("_users", "_system"))[0].Leader!;
 
         await server.KillAsync();
         await server.RestartAsync();
         await cluster.Recovery.WaitAsync(CancellationToken.None);
 
-        var shards = await cluster.GetShardsAsync();
+        var shards = await cluster.GetAllShardsAsync(CancellationToken.None);
         Assert.All(shards, shard => Assert.True(shard.IsInSync, shard.ToString()));
         var metrics = (await server.GetMetricsAsync()).ToLookup(metric => metric.Key.Split('{')[0], metric => (int)metric.Value);
         var ledCount = shards.Count(shard => shard.Leader == server);

@@ -111,7 +111,6 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
             --cluster.agency-endpoint=tcp://<agent-1>
             --cluster.agency-endpoint=tcp://<agent-2>
             --cluster.agency-endpoint=tcp://<agent-3>
-            --cluster.default-replication-factor=2
             --cluster.my-address=tcp://<coordinator-1>
             --cluster.my-role=COORDINATOR
             --configuration=none
@@ -202,7 +201,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     [Fact]
     public async Task Encryption_at_rest_makes_a_key_for_each_topology()
     {
-        using var plan = await _lab.PlanAsync(Lab.SingleServer with { EncryptionAtRest = true });
+        using var plan = await _lab.PlanAsync(Lab.SingleServer with { Arangod = _real.Arangod, EncryptionAtRest = true });
 
         var key = plan.Instances[0].Arguments.Single(argument => argument.StartsWith("--rocksdb.encryption-keyfile=", StringComparison.Ordinal)).Split('=')[1];
         Assert.Equal(32, new FileInfo(key).Length);

@@ -17,14 +17,15 @@ public sealed class OptionPrecedenceTests : IAsyncLifetime
         {
             Options = StartupOptions.None.With("log.color", "true").With("log.level", "info").With("agency.size", "5"),
             AgentOptions = StartupOptions.None.With("log.level", "trace", "agency=debug"),
-            CoordinatorOptions = StartupOptions.None.With("--cluster.default-replication-factor", "1"),
+            CoordinatorOptions = StartupOptions.None.With("--foxx.force-update-on-startup", "false"),
         });
 
         Assert.All(plan.Instances, i => Assert.Equal(["--log.color=true"], GetArguments(i, "log.color")));
         Assert.All(plan.Instances.Where(i => i.Spec.Role != "agent"), i => Assert.Equal(["--log.level=info"], GetArguments(i, "log.level")));
         Assert.All(plan.Instances.Where(i => i.Spec.Role == "agent"), i => Assert.Equal(["--log.level=trace", "--log.level=agency=debug"], GetArguments(i, "log.level")));
         Assert.Equal(["--agency.size=5"], GetArguments(plan.Instances[0], "agency.size"));
-        Assert.Equal(["--cluster.default-replication-factor=1"], GetArguments(plan.Instances.Single(i => i.Spec.Role == "coordinator"), "cluster.default-replication-factor"));
+        var coordinator = plan.Instances.Single(i => i.Spec.Role == "coordinator");
+        Assert.Equal(["--foxx.force-update-on-startup=false"], GetArguments(coordinator, "foxx.force-update-on-startup"));
     }
 
     [Fact]

@@ -62,6 +62,7 @@ public sealed class TemplateTests : IAsyncLifetime
     public async Task An_unsuitable_template_is_rejected_before_the_start()
     {
         Directory.CreateDirectory(Path.Combine(Template, "agent-1"));
+        Directory.CreateDirectory(Path.Combine(Template, "dbserver-1"));
 
         Assert.Equal(
             [$"The number of agents cannot change: the template '{Template}' has 1, the spec 3.", "A template with agents needs a random secret: set Authentication to true and do not set JwtSecretFile."],

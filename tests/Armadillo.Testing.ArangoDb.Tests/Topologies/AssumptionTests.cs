@@ -49,7 +49,7 @@ public sealed class AssumptionTests(SharedCluster shared) : IClassFixture<Shared
     {
         await Coordinator.SendAsync(HttpMethod.Post, "/_api/database", new JsonObject { ["name"] = "other" });
         await Coordinator.CreateCollectionAsync("ticks", database: "other");
-        var leader = Assert.Single(await Cluster.GetShardsAsync("ticks")).Leader!;
+        var leader = Assert.Single(await Cluster.GetShardsAsync("ticks", "other")).Leader!;
         var before = await leader.GetAsync("/_api/wal/lastTick");
 
         var document = await Coordinator.InsertAsync("ticks", new JsonObject(), "other");

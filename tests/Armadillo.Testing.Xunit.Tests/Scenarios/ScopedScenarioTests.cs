@@ -18,7 +18,9 @@ public sealed class ScopedScenarioTests(ScopedRun run) : SharedScenarioTests(run
     {
         Assert.Equal(["Passed", "Failed"], _run.GetOutcomes("Rows."));
         Assert.Contains("row one", _run["Rows.Leaves_a_failure_point(name: \"one\")"].Output, StringComparison.Ordinal);
-        Assert.Contains("failure point one on single-1 cleared", _run["Rows.Leaves_a_failure_point(name: \"one\")"].Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "failure point RocksDBCollection::removeFail1Always on single-1 cleared",
+            _run["Rows.Leaves_a_failure_point(name: \"one\")"].Output, StringComparison.Ordinal);
     }
 
     [Fact]

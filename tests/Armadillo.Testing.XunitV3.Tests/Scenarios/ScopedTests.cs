@@ -34,7 +34,9 @@ public abstract class ScopedTests(SuiteRun run) : SharedScenarioTests(run)
         {
             var name = row.Key.Contains("one", StringComparison.Ordinal) ? "one" : "two";
             Assert.Contains($"row {name}", row.Value.Output, StringComparison.Ordinal);
-            Assert.Contains($"failure point {name} on single-1 cleared", row.Value.Output, StringComparison.Ordinal);
+            Assert.Contains(
+                "failure point RocksDBCollection::removeFail1Always on single-1 cleared",
+                row.Value.Output, StringComparison.Ordinal);
         }
     }
 
@@ -121,7 +123,9 @@ public abstract class ScopedTests(SuiteRun run) : SharedScenarioTests(run)
     public void A_self_executing_test_case_has_one_scope_and_fails_if_it_has_leftovers()
     {
         Assert.Equal(["Passed", "Failed", "Passed", "NotExecuted", "NotExecuted"], _run.GetOutcomes("Retrying."));
-        Assert.Contains("failure point Some::where on single-1", _run["Retrying.B_leaves_a_failure_point_set_over_http"].Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "failure point RocksDBCollection::removeFail1Always on single-1",
+            _run["Retrying.B_leaves_a_failure_point_set_over_http"].Message, StringComparison.Ordinal);
         Assert.Contains("'a-tool-that-nobody-has' is not on PATH", _run["Retrying.D_needs_a_tool"].Message, StringComparison.Ordinal);
     }
 }

@@ -16,7 +16,7 @@ public sealed partial class Rows(RowsServer fixture, TestContext context, IFailu
     {
         context.WriteLine($"row {name}");
         Check.Empty(await failurePoints.ListAsync(fixture.Server));
-        await failurePoints.SetAsync(fixture.Server, name);
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
         Check.True(name != "two", "on purpose");
     }
 }
@@ -33,7 +33,7 @@ public sealed partial class Repeated(RepeatedServer fixture, IFailurePoints fail
     public async Task BeforeEachAsync()
     {
         Check.Empty(await failurePoints.ListAsync(fixture.Server));
-        await failurePoints.SetAsync(fixture.Server, "Some::where");
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
     }
 
     [TestMethod]
@@ -41,7 +41,8 @@ public sealed partial class Repeated(RepeatedServer fixture, IFailurePoints fail
     public void A_succeeds_at_the_second_attempt() => Assert.AreEqual(2, Interlocked.Increment(ref _tries));
 
     [TestCleanup]
-    public async Task AfterEachAsync() => Check.Equal("Some::where", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
+    public async Task AfterEachAsync() =>
+        Check.Equal("RocksDBCollection::removeFail1Always", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
 
     public async ValueTask DisposeAsync() => await fixture.Server.GetAsync("/_api/version");
 }
@@ -56,7 +57,7 @@ public sealed partial class Limited(LimitedServer fixture, TestContext context, 
     [Timeout(3000, CooperativeCancellation = true)]
     public async Task A_takes_too_long()
     {
-        await failurePoints.SetAsync(fixture.Server, "Some::where");
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
         await Task.Delay(Timeout.Infinite, run.CancellationToken);
     }
 

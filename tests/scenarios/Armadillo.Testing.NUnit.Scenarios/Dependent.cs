@@ -22,7 +22,7 @@ public sealed class Dependent(DependentServer fixture, IFailurePoints failurePoi
     [Test]
     public async Task B_runs_first()
     {
-        await failurePoints.SetAsync(fixture.Server, "Some::where");
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
         _hasRun = true;
     }
 }

@@ -12,14 +12,15 @@ public sealed class OneTimePoint(OneTimePointServer fixture)
     [OneTimeSetUp]
     public async Task SetAsync()
     {
-        await fixture.FailurePoints.SetAsync(fixture.Server, "Until::restart");
+        await fixture.FailurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail2Always");
         await fixture.Server.RestartAsync();
-        await fixture.FailurePoints.SetAsync(fixture.Server, "Of::class");
+        await fixture.FailurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
     }
 
     [Test]
     [Repeat(2)]
-    public async Task Holds() => Check.Equal("Of::class", string.Join(",", await fixture.FailurePoints.ListAsync(fixture.Server)));
+    public async Task Holds() =>
+        Check.Equal("RocksDBCollection::removeFail1Always", string.Join(",", await fixture.FailurePoints.ListAsync(fixture.Server)));
 }
 
 [TopologyTests]
@@ -44,7 +45,7 @@ public sealed class RecordedFailure(ReleaseBuild fixture)
     public Task Comes_before_a_failure_point() => Assert.MultipleAsync(async () =>
     {
         Assert.That(fixture.Servers, Is.Empty, "on purpose");
-        await fixture.FailurePoints.SetAsync(fixture.Server, "Of::test");
+        await fixture.FailurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
     });
 }
 
@@ -53,7 +54,7 @@ public sealed class RecordedFailure(ReleaseBuild fixture)
 public sealed class OneTimePointOnReleaseBuild(ReleaseBuild fixture)
 {
     [OneTimeSetUp]
-    public Task SetAsync() => fixture.FailurePoints.SetAsync(fixture.Server, "Of::class");
+    public Task SetAsync() => fixture.FailurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
 
     [Test]
     public void Is_skipped() => Check.True(fixture is null);

@@ -16,13 +16,13 @@ public sealed class OneInstance(OneInstanceServer fixture, IFailurePoints failur
     public async Task BeforeAllAsync() => await fixture.Server.GetAsync("/_api/version");
 
     [SetUp]
-    public async Task BeforeEachAsync() => await failurePoints.SetAsync(fixture.Server, "Set::up");
+    public async Task BeforeEachAsync() => await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
 
     [Test]
     public async Task A_first()
     {
         _tests++;
-        Check.Equal("Set::up", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
+        Check.Equal("RocksDBCollection::removeFail1Always", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
         Check.Equal("hello from the assembly", greeting.Text);
     }
 
@@ -30,7 +30,8 @@ public sealed class OneInstance(OneInstanceServer fixture, IFailurePoints failur
     public void B_second() => Check.Equal(1, _tests);
 
     [TearDown]
-    public async Task AfterEachAsync() => Check.Equal("Set::up", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
+    public async Task AfterEachAsync() =>
+        Check.Equal("RocksDBCollection::removeFail1Always", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
 
     [OneTimeTearDown]
     public async Task AfterAllAsync() => await fixture.Server.GetAsync("/_api/version");

@@ -14,7 +14,8 @@ public sealed class Parallel(ParallelServer fixture, IFailurePoints failurePoint
     [Test]
     public async Task Sees_only_its_own_failure_point([Range(1, 6)] int number)
     {
-        var mine = $"Parallel::{number}";
+        string[] kinds = ["insert", "modify", "remove"];
+        var mine = $"RocksDBCollection::{kinds[number % 3]}Fail{(number % 2) + 1}Always";
         await failurePoints.SetAsync(fixture.Server, mine);
         for (var look = 0; look < 10; look++)
         {

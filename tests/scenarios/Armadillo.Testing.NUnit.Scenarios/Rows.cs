@@ -16,7 +16,7 @@ public sealed class Rows(RowsServer fixture, string row, IFailurePoints failureP
     {
         await TestContext.Out.WriteLineAsync($"row {row} {name}");
         Check.Empty(await failurePoints.ListAsync(fixture.Server));
-        await failurePoints.SetAsync(fixture.Server, name);
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
         Check.True(name != "two", "on purpose");
     }
 }
@@ -35,7 +35,7 @@ public sealed class Repeated(RepeatedServer fixture, IFailurePoints failurePoint
     {
         run.WriteOutput($"attempt {run.Test.Id.Split(' ')[1]}");
         Assert.That(await failurePoints.ListAsync(fixture.Server), Is.Empty);
-        await failurePoints.SetAsync(fixture.Server, "Some::where");
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
         Assert.That(Interlocked.Increment(ref _tries), Is.EqualTo(2));
     }
 
@@ -44,7 +44,7 @@ public sealed class Repeated(RepeatedServer fixture, IFailurePoints failurePoint
     public async Task B_runs_twice()
     {
         Assert.That(await failurePoints.ListAsync(fixture.Server), Is.Empty);
-        await failurePoints.SetAsync(fixture.Server, "Some::where");
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
     }
 
     [Test]

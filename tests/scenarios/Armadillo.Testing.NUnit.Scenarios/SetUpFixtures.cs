@@ -27,7 +27,7 @@ public sealed class Plain
 {
     [Test]
     public async Task A_leaves_a_failure_point_set_without_the_library() =>
-        await NamespaceSetUp.Server.Server.SendAsync(HttpMethod.Put, "/_admin/debug/failat/Some::where");
+        await NamespaceSetUp.Server.Server.SendAsync(HttpMethod.Put, "/_admin/debug/failat/RocksDBCollection::removeFail1Always");
 
     [Test]
     public async Task B_sees_none()

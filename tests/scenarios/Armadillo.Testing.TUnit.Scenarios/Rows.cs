@@ -15,7 +15,7 @@ public sealed class Rows(RowsServer fixture, IFailurePoints failurePoints)
     {
         Console.WriteLine($"row {name}");
         Check.Empty(await failurePoints.ListAsync(fixture.Server));
-        await failurePoints.SetAsync(fixture.Server, name);
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
         Check.True(name != "two", "on purpose");
     }
 }
@@ -32,7 +32,7 @@ public sealed class Repeated(RepeatedServer fixture, IFailurePoints failurePoint
     public async Task BeforeEachAsync()
     {
         Check.Empty(await failurePoints.ListAsync(fixture.Server));
-        await failurePoints.SetAsync(fixture.Server, "Some::where");
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
     }
 
     [Test]
@@ -43,11 +43,12 @@ public sealed class Repeated(RepeatedServer fixture, IFailurePoints failurePoint
     public void B_finds_each_attempt_disposed_once() => Check.Equal(2, _disposals);
 
     [After(Test)]
-    public async Task AfterEachAsync() => Check.Equal("Some::where", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
+    public async Task AfterEachAsync() =>
+        Check.Equal("RocksDBCollection::removeFail1Always", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
 
     public async ValueTask DisposeAsync()
     {
-        Check.Equal("Some::where", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
+        Check.Equal("RocksDBCollection::removeFail1Always", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
         Interlocked.Increment(ref _disposals);
     }
 }
@@ -61,7 +62,7 @@ public sealed class Limited(LimitedServer fixture, IFailurePoints failurePoints)
     [Timeout(3000)]
     public async Task A_takes_too_long(CancellationToken cancellationToken)
     {
-        await failurePoints.SetAsync(fixture.Server, "Some::where", cancellationToken: cancellationToken);
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always", cancellationToken: cancellationToken);
         await Task.Delay(Timeout.Infinite, cancellationToken);
     }
 

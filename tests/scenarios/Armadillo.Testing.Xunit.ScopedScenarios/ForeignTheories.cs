@@ -24,7 +24,7 @@ public sealed class ForeignTheories(ForeignTheoryServer fixture, IFailurePoints 
         Check.True(_runs.Add(run), "each row has its own constructor arguments");
         Check.True(Kits.ResourceOwner.Current?.Test == run.Test.DisplayName, "the code of a row belongs to its test");
         Check.Empty(await failurePoints.ListAsync(fixture.Server));
-        await failurePoints.SetAsync(fixture.Server, name);
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
     }
 
     [ForeignTheory]

@@ -17,7 +17,7 @@ public sealed class Rows(ITestOutputHelper output, RowsServer fixture, IFailureP
     {
         output.WriteLine($"row {name}");
         Check.Empty(await failurePoints.ListAsync(fixture.Server));
-        await failurePoints.SetAsync(fixture.Server, name);
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
         Check.True(name != "two", "on purpose");
     }
 }

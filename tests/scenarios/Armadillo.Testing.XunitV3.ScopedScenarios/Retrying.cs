@@ -25,7 +25,7 @@ public sealed class Retrying(RetryingServer server, IFailurePoints failurePoints
 
     [RetryFact]
     public async Task B_leaves_a_failure_point_set_over_http() =>
-        await server.Server.SendAsync(HttpMethod.Put, "/_admin/debug/failat/Some::where");
+        await server.Server.SendAsync(HttpMethod.Put, "/_admin/debug/failat/RocksDBCollection::removeFail1Always");
 
     [RetryFact]
     public async Task C_sees_no_failure_point() => Check.Empty(await failurePoints.ListAsync(server.Server));

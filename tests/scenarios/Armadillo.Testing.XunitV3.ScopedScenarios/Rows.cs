@@ -27,7 +27,7 @@ public sealed class Rows(ITestOutputHelper output, ITestContextAccessor context,
         output.WriteLine($"row {name}");
         Check.True(context.Current.Test is not null);
         Check.Empty(await failurePoints.ListAsync(fixture.Server));
-        await failurePoints.SetAsync(fixture.Server, name);
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
         Check.True(name != "two", "on purpose");
     }
 }
@@ -70,7 +70,7 @@ public sealed class BehindAStaticAddress
 public sealed class OfTheAssembly(AssemblyServer fixture, IFailurePoints failurePoints)
 {
     [Fact]
-    public async Task A_leaves_a_point() => await failurePoints.SetAsync(fixture.Server, "Some::where");
+    public async Task A_leaves_a_point() => await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
 
     [Fact]
     public async Task B_sees_none() => Check.Empty(await failurePoints.ListAsync(fixture.Server));

@@ -20,13 +20,13 @@ public sealed partial class Leaving(LeavingServer fixture, IFailurePoints failur
 
     [Test]
     public async Task C_leaves_a_failure_point_set_over_http() =>
-        await fixture.Server.SendAsync(HttpMethod.Put, "/_admin/debug/failat/Some::where");
+        await fixture.Server.SendAsync(HttpMethod.Put, "/_admin/debug/failat/RocksDBCollection::removeFail1Always");
 
     [Test]
     public async Task D_sees_no_failure_point() => Check.Empty(await failurePoints.ListAsync(fixture.Server));
 
     [Test]
-    public async Task E_forgets_a_handle() => await failurePoints.SetAsync(fixture.Server, "Else::where");
+    public async Task E_forgets_a_handle() => await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail2Always");
 
     [Test]
     public async Task F_sees_no_failure_point() => Check.Empty(await failurePoints.ListAsync(fixture.Server));
@@ -49,8 +49,8 @@ public sealed partial class Leaving(LeavingServer fixture, IFailurePoints failur
     public async Task I_cleans_up_after_itself()
     {
         await CreateAsync("/_api/collection", new JsonObject { ["name"] = "things" });
-        await using var point = await failurePoints.SetAsync(fixture.Server, "Some::where");
-        Check.Equal("Some::where", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
+        await using var point = await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::removeFail1Always");
+        Check.Equal("RocksDBCollection::removeFail1Always", string.Join(",", await failurePoints.ListAsync(fixture.Server)));
         await fixture.Server.SendAsync(HttpMethod.Delete, "/_api/collection/things");
     }
 

@@ -11,12 +11,12 @@ public sealed class LoggingServer : ScenarioServer;
 public sealed partial class Logging(LoggingServer fixture, IFailurePoints failurePoints)
 {
     [Test]
-    public async Task A_passes() => await failurePoints.SetAsync(fixture.Server, "First::place");
+    public async Task A_passes() => await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::modifyFail1Always");
 
     [Test]
     public async Task B_fails()
     {
-        await failurePoints.SetAsync(fixture.Server, "Second::place");
+        await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::modifyFail2Always");
         Check.True(false, "on purpose");
     }
 }
@@ -33,5 +33,5 @@ public sealed class ChattyServer : ScenarioServer
 public sealed partial class LoggingAlways(ChattyServer fixture, IFailurePoints failurePoints)
 {
     [Test]
-    public async Task A_passes() => await failurePoints.SetAsync(fixture.Server, "Third::place");
+    public async Task A_passes() => await failurePoints.SetAsync(fixture.Server, "RocksDBCollection::modifyFail3Always");
 }

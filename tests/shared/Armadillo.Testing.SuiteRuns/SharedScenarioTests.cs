@@ -16,12 +16,16 @@ public abstract class SharedScenarioTests(SuiteRun run)
     public void Data_is_reset_and_only_a_leftover_that_no_reset_removes_fails_its_test()
     {
         Assert.Equal(["Passed", "Passed", "Failed", .. Enumerable.Repeat("Passed", 6)], run.GetOutcomes("Leaving."));
-        Assert.Contains("failure point Some::where on single-1", run["Leaving.C_leaves_a_failure_point_set_over_http"].Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "failure point RocksDBCollection::removeFail1Always on single-1",
+            run["Leaving.C_leaves_a_failure_point_set_over_http"].Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_forgotten_failure_point_is_cleared_and_noted_in_the_output() =>
-        Assert.Contains("failure point Else::where on single-1 cleared", run["Leaving.E_forgets_a_handle"].Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "failure point RocksDBCollection::removeFail2Always on single-1 cleared",
+            run["Leaving.E_forgets_a_handle"].Output, StringComparison.Ordinal);
 
     [Fact]
     public void Suspended_killed_and_stopped_instances_are_restored_for_the_next_test()
@@ -197,14 +201,18 @@ public abstract class SharedScenarioTests(SuiteRun run)
     {
         var failed = run["Logging.B_fails"];
 
-        Assert.Contains("activating intentional failure point 'Second::place'", failed.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("First::place", failed.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "activating intentional failure point 'RocksDBCollection::modifyFail2Always'",
+            failed.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("RocksDBCollection::modifyFail1Always", failed.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("activating intentional failure point", run["Logging.A_passes"].Output, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_passed_test_can_show_the_server_log_too() =>
-        Assert.Contains("activating intentional failure point 'Third::place'", run["LoggingAlways.A_passes"].Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "activating intentional failure point 'RocksDBCollection::modifyFail3Always'",
+            run["LoggingAlways.A_passes"].Output, StringComparison.Ordinal);
 
     [Fact]
     public void Each_test_can_have_its_own_topology()

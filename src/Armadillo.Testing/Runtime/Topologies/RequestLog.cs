@@ -100,7 +100,6 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
         {
             IsOwn = LibraryWork.IsCurrent,
             Test = LibraryWork.IsCurrent ? null : NoteSender?.Invoke(instance),
-            HttpStatus = activity.GetTagItem("http.response.status_code") as int?,
             Number = Interlocked.Increment(ref _count),
             Ending = text.Length > MaxTextLength ? text[^MaxTextLength..] : "",
         });
@@ -154,9 +153,6 @@ internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, str
     /// <summary>The test that has sent it; null when that is unknown.</summary>
     [JsonIgnore]
     public TestIdentity? Test { get; init; }
-
-    [JsonIgnore]
-    public int? HttpStatus { get; init; }
 
     /// <summary>Its position among all requests of the topology, from 1.</summary>
     [JsonIgnore]

@@ -215,7 +215,7 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
             throw new SeedException(
                 $"The seed step '{seed.Name}' of topology '{parts.Name}' was still running when the time for the start was over. If it needs more than {Spec.StartTimeout.TotalSeconds:0.#} s, raise {nameof(TopologySpec.StartTimeout)}.", e);
         }
-        catch (Exception e) when (e is not InstanceCrashedException && !_abort.IsCancellationRequested)
+        catch (Exception e) when (e is not (InstanceCrashedException or TestSkippedException) && !_abort.IsCancellationRequested)
         {
             throw new SeedException($"The seed step '{seed.Name}' of topology '{parts.Name}' failed: {e.Message}", e);
         }

@@ -14,8 +14,5 @@ internal sealed record KitAdvice(Func<string, string?> Explain)
         services.GetServices<KitAdvice>().Select(advice => advice.Explain(failure)).OfType<string>().Take(1);
 }
 
-/// <summary>What a kit recommends to a test with an isolated resource, given a refused HTTP request and its status.</summary>
-internal sealed record KitRequestHint(Type ResourceType, Func<string, int, string?> Explain);
-
 /// <summary>Finds what a kit has to say about the state of each of its servers before a test.</summary>
 internal sealed record KitStateHints(Func<CancellationToken, Task<string?[]>> FindAsync);

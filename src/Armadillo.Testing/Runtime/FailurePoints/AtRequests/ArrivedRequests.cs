@@ -23,6 +23,7 @@ internal sealed class ArrivedRequests
     private int _unlistedCount;
     private volatile bool _hasAny;
     private volatile bool _hasSql;
+    private volatile bool _hasHttp;
     private volatile string? _routine;
 
     /// <summary>Whether requests have arrived for other databases than the point's.</summary>
@@ -54,6 +55,7 @@ internal sealed class ArrivedRequests
     public void AddUnselected(ProtocolRequest request, List<int> selected)
     {
         _hasAny = true;
+        _hasHttp |= request.HttpTarget is not null;
         if (request.IsOnlyRecorded || DriverQueries.Include(request))
         {
             return;
@@ -118,7 +120,9 @@ internal sealed class ArrivedRequests
 
             if (selection.NamedRoles.HasFlag(StatementRoles.Login) && !hasSelected)
             {
-                text.Append(" Only a new connection logs in, so clear the driver's pool, or reset the open connections.");
+                text.Append(_hasHttp
+                    ? " An HTTP client logs in only when it asks for a token, and not if it has one or sends its password each time."
+                    : " Only a new connection logs in, so clear the driver's pool, or reset the open connections.");
             }
 
             if (_requests.Keys.Any(line => line.StartsWith("XA ", StringComparison.Ordinal)))

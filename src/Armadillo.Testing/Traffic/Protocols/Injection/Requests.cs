@@ -38,6 +38,7 @@ public sealed class Requests
         new("commits", static (_, statement) => statement.Operation == StatementOperation.Commit) { SelectsCommits = true };
 
     /// <summary>Selects the login of each new connection. A connection that comes from a driver's pool has none.</summary>
+    /// <remarks>With an HTTP API, it is the request for a token, if the kit knows one.</remarks>
     public static Requests Login { get; } =
         new("logins", static (_, statement) => (statement.Roles & (StatementRoles.Login | StatementRoles.Authentication)) != 0)
         {

@@ -44,9 +44,9 @@ public sealed class ArangoDbTests : ContainerTest
 
     [Fact]
     [Needs("container-engine", "native-emulator")]
-    public async Task The_password_variable_of_the_image_works_and_its_init_scripts_get_a_warning()
+    public async Task The_password_variable_of_the_image_works_and_its_init_scripts_fail_the_start()
     {
-        await ArangodImage.BuildAsync(Starter);
+        var seeded = await ArangodImage.BuildWithInitScriptAsync(Starter, Path.Combine(Root, "seeded"));
         await using var services =
             new ServiceCollection().AddArmadillo(options => options.RootDirectory = Root).AddArangoDb().BuildServiceProvider();
         var spec = new SingleServerSpec
@@ -54,12 +54,13 @@ public sealed class ArangoDbTests : ContainerTest
             Arangod = Arangod.FromImage(ArangodImage.Name),
             Environment = new Dictionary<string, string> { ["ARANGO_ROOT_PASSWORD"] = "secret" },
         };
+        var starter = services.GetRequiredService<IArangoStarter>();
 
-        await using var single = await services.GetRequiredService<IArangoStarter>().StartAsync(spec);
+        await using var single = await starter.StartAsync(spec);
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => starter.StartAsync(spec with { Arangod = Arangod.FromImage(seeded) }));
 
         Assert.NotEmpty(await single.Server.LogInAsync("root", "secret"));
-        var warning = Assert.Single(single.Topology.Events.Events.OfType<Note>(), note => note.IsWarning);
-        Assert.Matches("/docker-entrypoint-initdb.d have not run.*: seed.js", warning.Text);
+        Assert.Matches("/docker-entrypoint-initdb.d would not run.*: seed.js", failure.Message);
     }
 
     [Fact]

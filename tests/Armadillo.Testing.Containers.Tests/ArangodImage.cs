@@ -23,6 +23,30 @@ internal static class ArangodImage
         }
     }
 
+    /// <summary>Builds a derived image with a script that the entry point would run.</summary>
+    /// <returns>The name of that image.</returns>
+    public static async Task<string> BuildWithInitScriptAsync(ITopologyStarter starter, string context)
+    {
+        const string Derived = "armadillo-tests/arangodb-seeded:3.12";
+        await BuildAsync(starter);
+        Directory.CreateDirectory(context);
+        await File.WriteAllTextAsync(Path.Combine(context, "seed.js"), "db._create('orders');");
+        await File.WriteAllTextAsync(Path.Combine(context, "Dockerfile"), $"""
+            FROM {Name}
+            COPY seed.js /docker-entrypoint-initdb.d/seed.js
+            """);
+        await BuildAsync(starter, Derived, context);
+        return Derived;
+    }
+
+    /// <summary>An image is built when an instance starts.</summary>
+    private static async Task BuildAsync(ITopologyStarter starter, string name, string context)
+    {
+        var version = new ServerSpec("/usr/sbin/arangod", "--version") { Container = new(name) { Build = new(context) } }.ToInstanceSpec();
+        await using var built = await starter.StartAsync(
+            new TopologySpec { Name = "build", Instances = [version with { RunsToCompletion = true }] });
+    }
+
     private static async Task BuildOnceAsync(ITopologyStarter starter)
     {
         var context = Directory.CreateTempSubdirectory("image-").FullName;
@@ -38,16 +62,12 @@ internal static class ArangodImage
                 COPY arangod /usr/sbin/arangod
                 COPY js /usr/share/arangodb3/js
                 COPY entrypoint.sh /entrypoint.sh
-                COPY js/server/initialize.js /docker-entrypoint-initdb.d/seed.js
                 VOLUME ["/var/lib/arangodb3", "/var/lib/arangodb3-apps"]
                 ENTRYPOINT ["/entrypoint.sh"]
                 EXPOSE 8529
                 CMD ["arangod"]
                 """);
-
-            // The image is built when an instance starts.
-            var version = new ServerSpec("/usr/sbin/arangod", "--version") { Container = new(Name) { Build = new(context) } }.ToInstanceSpec();
-            await using var built = await starter.StartAsync(new TopologySpec { Name = "build", Instances = [version with { RunsToCompletion = true }] });
+            await BuildAsync(starter, Name, context);
         }
         finally
         {

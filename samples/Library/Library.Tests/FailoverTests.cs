@@ -14,11 +14,8 @@ public sealed class FailoverTests(LibraryHost library, ArangoCluster cluster)
     {
         var client = library.CreateClient();
         await client.PostAsync("/members/ann/loans/emma", null);
-        await cluster.WaitUntilInSyncAsync("loans");
-        var leader = (await cluster.GetShardsAsync("loans"))[0].Leader!;
 
-        await leader.KillAsync();
-        await cluster.WaitForHealthAsync(leader, ServerHealth.Failed);
+        await cluster.FailOverAsync("loans");
 
         Assert.Equal(HttpStatusCode.Created, (await client.PostAsync("/members/ann/loans/middlemarch", null)).StatusCode);
         Assert.Equal(["Emma", "Middlemarch"], await client.GetFromJsonAsync<List<string>>("/members/ann/loans"));

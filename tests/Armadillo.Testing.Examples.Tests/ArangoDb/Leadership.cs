@@ -10,15 +10,15 @@ public sealed class LeadershipTests(ArangoCluster cluster, TestDatabase database
     public async Task Writes_go_on_while_a_server_has_resigned()
     {
         var coordinator = cluster.Coordinators[0];
-        await coordinator.CreateCollectionAsync("orders", new JsonObject { ["replicationFactor"] = 2 }, database.Name);
-        await cluster.WaitUntilInSyncAsync("orders", database.Name);
-        var shards = await cluster.GetShardsAsync("orders", database.Name);
+        await coordinator.CreateCollectionAsync("orders", new JsonObject { ["replicationFactor"] = 2 });
+        await cluster.WaitUntilInSyncAsync("orders");
+        var shards = await cluster.GetShardsAsync("orders");
 
         await using (await cluster.ResignLeadershipAsync(shards[0].Leader!))
         {
-            await coordinator.InsertAsync("orders", new JsonObject { ["_key"] = "tea" }, database.Name);
+            await coordinator.InsertAsync("orders", new JsonObject { ["_key"] = "tea" });
 
-            Assert.Single(await coordinator.QueryAsync("FOR o IN orders RETURN o", database: database.Name));
+            Assert.Single(await database.QueryAsync("FOR o IN orders RETURN o"));
         }
     }
 }

@@ -57,6 +57,19 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     }
 
     [Fact]
+    public async Task A_reader_cannot_write_and_an_expired_token_is_refused()
+    {
+        #region docs/servers/cluster.md
+        TestDatabase reader = await cluster.CreateUserAsync(ArangoAccess.ReadOnly);      // the database with a new login
+        string expired = cluster.CreateToken(reader.User, TimeSpan.FromMinutes(-1));
+        #endregion
+
+        await Assert.ThrowsAsync<ArangoRequestException>(() => reader.CreateCollectionAsync("orders"));
+        reader.HttpClient.DefaultRequestHeaders.Authorization = new("bearer", expired);
+        Assert.Equal(401, (await reader.SendAsync(HttpMethod.Get, "_api/collection")).Status);
+    }
+
+    [Fact]
     public async Task The_agency_applies_each_kind_of_transaction()
     {
         #region docs/servers/agency.md

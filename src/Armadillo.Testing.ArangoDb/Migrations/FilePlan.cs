@@ -2,7 +2,7 @@ using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Migrations;
 
-/// <summary>What the files of a migration create, and in which order. A file that would be left out, or loaded twice, is an error.</summary>
+/// <summary>What the files of a migration create, and in which order. Leaving a file out is an error.</summary>
 internal sealed class FilePlan
 {
     private const string KnownExtensions = ".json, .jsonl and .aql files";

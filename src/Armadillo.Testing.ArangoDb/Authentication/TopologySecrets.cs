@@ -55,8 +55,11 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
         isRotatable ? ("server.jwt-secret-folder", GetFolderPath(topologyDirectory)) : ("server.jwt-secret-keyfile", GetSecretPath(topologyDirectory));
 
     /// <summary>Adds a passive secret: the servers accept its tokens, but do not sign with it.</summary>
-    public Task AddPassiveSecretAsync(string topologyDirectory, CancellationToken cancellationToken) =>
-        SecretFile.WriteAsync(Path.Combine(GetFolderPath(topologyDirectory), PassiveFileName), CreateSecret(), cancellationToken);
+    public Task AddPassiveSecretAsync(string topologyDirectory, string secret, CancellationToken cancellationToken) =>
+        SecretFile.WriteAsync(Path.Combine(GetFolderPath(topologyDirectory), PassiveFileName), secret, cancellationToken);
+
+    /// <summary>Returns the secret that the servers sign with.</summary>
+    public string ReadSecret(string topologyDirectory) => Trim(TextFile.Read(GetSecretPath(topologyDirectory)));
 
     /// <summary>Swaps the two secrets: the passive one becomes active, and the active one passive.</summary>
     public async Task SwapSecretsAsync(string topologyDirectory, CancellationToken cancellationToken)
@@ -93,7 +96,7 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
     /// <summary>Returns the superuser token of one topology; null without authentication. Random secrets differ between topologies.</summary>
     public string? GetToken(string topologyDirectory) =>
         DeploymentToken ?? (isEnabled
-            ? _tokens.GetOrAdd(Trim(TextFile.Read(GetSecretPath(topologyDirectory))), static secret => CreateToken(secret))
+            ? _tokens.GetOrAdd(ReadSecret(topologyDirectory), static secret => CreateToken(secret))
             : null);
 
     /// <inheritdoc cref="GetToken(string)"/>
@@ -139,7 +142,7 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
     private string GetPath(string topologyDirectory, string file) =>
         Path.Combine(topologyDirectory, TopologyName is null ? file : $"{TopologyName}-{file}");
 
-    private static string CreateSecret() => RandomNumberGenerator.GetHexString(MaxSecretLength, lowercase: true);
+    public static string CreateSecret() => RandomNumberGenerator.GetHexString(MaxSecretLength, lowercase: true);
 
     public static void ValidateSecretFile(string path)
     {

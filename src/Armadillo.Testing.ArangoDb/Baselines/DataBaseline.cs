@@ -24,8 +24,9 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     private static readonly TimeSpan _transactionGracePeriod = TimeSpan.FromSeconds(1);
 
     private readonly DatabaseClient _system = new(server, DatabaseClient.SystemDatabase);
-    private readonly OtherCoordinators _others = new(arango, server);
-    private readonly StoredUsers _users = new(new DatabaseClient(server, DatabaseClient.SystemDatabase), new(arango, server));
+    private readonly CoordinatorCaches _coordinators = new(arango, server);
+    private readonly StoredUsers _users = new(new DatabaseClient(server, DatabaseClient.SystemDatabase));
+    private readonly KeyCounters _keys = new(arango);
     private readonly Dictionary<string, StoredDatabase> _databases = [];
 
     private List<string> _claimedUsers = [];
@@ -35,11 +36,12 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
+        await _coordinators.UpdateAsync(cancellationToken).ConfigureAwait(false);
         _position = await WritePosition.ReadAsync(arango, server, cancellationToken).ConfigureAwait(false);
         _databases.Clear();
         foreach (var database in await DatabaseClient.ListAsync(server, cancellationToken).ConfigureAwait(false))
         {
-            _databases[database.Name] = new StoredDatabase(database);
+            _databases[database.Name] = new StoredDatabase(database, _keys);
             await _databases[database.Name].CaptureAsync(arango.Exclusions, cancellationToken).ConfigureAwait(false);
         }
 
@@ -63,13 +65,8 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
     {
-        var gracePeriod = HasApplication ? _transactionGracePeriod * Topology.TimeoutMultiplier : TimeSpan.Zero;
-        var abortedCount = await new OpenTransactions(server).EndAsync(gracePeriod, arango.Time, cancellationToken).ConfigureAwait(false);
-        if (abortedCount > 0)
-        {
-            Note(string.Create(CultureInfo.InvariantCulture, $"open transactions aborted on {server.Name}: {abortedCount}"));
-        }
-
+        await Task.WhenAll(OpenTransactions.ListOwners(arango, server).Select(owner => EndTransactionsAsync(owner, cancellationToken)))
+            .ConfigureAwait(false);
         var position = await WritePosition.ReadAsync(arango, server, cancellationToken).ConfigureAwait(false);
         if (position is not null && position == _position)
         {
@@ -124,7 +121,17 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     }
 
     public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
-        new DataDump(server, arango.Exclusions).ReadAsync(cancellationToken);
+        new DataDump(server, _keys, arango.Exclusions).ReadAsync(cancellationToken);
+
+    private async Task EndTransactionsAsync(ArangoServer owner, CancellationToken cancellationToken)
+    {
+        var gracePeriod = HasApplication ? _transactionGracePeriod * Topology.TimeoutMultiplier : TimeSpan.Zero;
+        var abortedCount = await new OpenTransactions(owner).EndAsync(gracePeriod, arango.Time, cancellationToken).ConfigureAwait(false);
+        if (abortedCount > 0)
+        {
+            Note(string.Create(CultureInfo.InvariantCulture, $"open transactions aborted on {owner.Name}: {abortedCount}"));
+        }
+    }
 
     /// <summary>Otherwise the next test could find the documents of this one.</summary>
     private async Task WaitForSearchIndexesAsync(ResetPass pass, CancellationToken cancellationToken)
@@ -142,11 +149,19 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     private async Task<ResetPass> UndoChangesAsync(string? position, CancellationToken cancellationToken)
     {
         _position = null;
+
+        // The test may have made its changes through another coordinator.
+        await _coordinators.UpdateAsync(cancellationToken).ConfigureAwait(false);
         for (var number = 1; ; number++)
         {
             var pass = new ResetPass(arango.Exclusions, HasApplication) { IsFirst = number == 1 };
             await RestoreDatabasesAsync(pass, cancellationToken).ConfigureAwait(false);
             await RestoreUsersAsync(pass, cancellationToken).ConfigureAwait(false);
+            if (!pass.ChangedObjects.IsEmpty)
+            {
+                await _coordinators.UpdateAsync(cancellationToken).ConfigureAwait(false);
+            }
+
             NoteKept(pass.KeptObjects);
             foreach (var (collection, time) in pass.Scans)
             {
@@ -203,22 +218,18 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
             await RemoveNewDatabaseAsync(database, pass, cancellationToken).ConfigureAwait(false);
         }
 
-        var recreated = new List<string>();
         foreach (var (name, stored) in _databases)
         {
             var exists = current.Exists(database => database.Name == name);
-            if (await stored.PrepareAsync(_system, exists, pass, cancellationToken).ConfigureAwait(false))
+            var isRecreated = await stored.PrepareAsync(_system, exists, pass, cancellationToken).ConfigureAwait(false);
+            if (isRecreated && arango.IsDeployment)
             {
                 // Its permissions have gone with it.
-                recreated.Add(arango.IsDeployment ? throw new IrreversibleChangeException($"the test dropped database {name}") : name);
+                throw new IrreversibleChangeException($"the test dropped database {name}");
             }
         }
 
         await RestoreContentsAsync(_databases.Values, pass, cancellationToken).ConfigureAwait(false);
-        foreach (var name in recreated)
-        {
-            await _others.WaitForAsync(name, cancellationToken).ConfigureAwait(false);
-        }
     }
 
     /// <summary>Takes each step in all databases before the next, because any database may use the analyzers of _system.</summary>
@@ -257,7 +268,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         if (pass.KeepsNewObjects || await HasExcludedDataAsync(database, cancellationToken).ConfigureAwait(false))
         {
             pass.KeptObjects.Enqueue(ResetPass.DescribeDatabase(database.Name));
-            var emptied = new StoredDatabase(database);
+            var emptied = new StoredDatabase(database, _keys);
             await emptied.PrepareAsync(_system, exists: true, pass, cancellationToken).ConfigureAwait(false);
             await RestoreContentsAsync([emptied], pass, cancellationToken).ConfigureAwait(false);
         }

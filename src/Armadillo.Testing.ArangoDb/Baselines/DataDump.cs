@@ -7,7 +7,7 @@ using Armadillo.Testing.Kits;
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
 /// <summary>Reads all data of a single server or cluster as lines, without the checksums and revisions on which the reset relies.</summary>
-internal sealed class DataDump(ArangoServer server, ResetExclusions exclusions)
+internal sealed class DataDump(ArangoServer server, KeyCounters keys, ResetExclusions exclusions)
 {
     private readonly List<string> _lines = [];
 
@@ -51,9 +51,7 @@ internal sealed class DataDump(ArangoServer server, ResetExclusions exclusions)
     private async Task AddCollectionAsync(DatabaseClient database, string collection, CancellationToken cancellationToken)
     {
         var name = database.Qualify(collection);
-        var properties = await database.GetAsync($"{DatabaseClient.GetPath("collection", collection)}/properties", cancellationToken)
-            .ConfigureAwait(false);
-        (properties["keyOptions"] as JsonObject)?.Remove("lastValue");
+        var properties = await keys.ReadPropertiesAsync(database, collection, cancellationToken).ConfigureAwait(false);
         Add(name, properties, "error", "code", "id", "globallyUniqueId", "objectId");
 
         var indexes = await database.GetAsync($"index?collection={Uri.EscapeDataString(collection)}", cancellationToken)

@@ -4,7 +4,7 @@ using Armadillo.Testing.ArangoDb.Data;
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
 /// <summary>One collection at the baseline: its properties, indexes and documents.</summary>
-internal sealed class StoredCollection(DatabaseClient database, string name)
+internal sealed class StoredCollection(DatabaseClient database, string name, KeyCounters keys)
 {
     private static readonly string[] _changeableProperties =
         ["waitForSync", "cacheEnabled", "schema", "computedValues", "replicationFactor", "writeConcern"];
@@ -161,16 +161,8 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
 
     private async Task<JsonObject> ReadPropertiesAsync(CancellationToken cancellationToken)
     {
-        var response = await database.GetAsync(PropertiesPath, cancellationToken).ConfigureAwait(false);
-        var properties = ResetPass.Omit(response, "id", "globallyUniqueId", "objectId");
-
-        // Other generators derive keys from a clock or a counter of the whole server, so tests cannot rely on them.
-        if (properties["keyOptions"] is JsonObject keyOptions && $"{keyOptions["type"]}" != "autoincrement")
-        {
-            keyOptions.Remove("lastValue");
-        }
-
-        return properties;
+        var response = await keys.ReadPropertiesAsync(database, name, cancellationToken).ConfigureAwait(false);
+        return ResetPass.Omit(response, "id", "globallyUniqueId", "objectId");
     }
 
     /// <returns>The definition of each index by its ID within the collection.</returns>

@@ -4,7 +4,7 @@ using Armadillo.Testing.Kits;
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
 /// <summary>One database at the baseline. Without a capture, it stands for a new database that is to be emptied.</summary>
-internal sealed class StoredDatabase(DatabaseClient database)
+internal sealed class StoredDatabase(DatabaseClient database, KeyCounters keys)
 {
     private readonly StoredGraphs _graphs = new(database);
     private readonly StoredViews _views = new(database);
@@ -36,7 +36,7 @@ internal sealed class StoredDatabase(DatabaseClient database)
         _ids.Add(_identity.Id);
         _excludedCollection = names.Find(name => database.IsExcluded(name, exclusions));
         _collections = names.Where(name => database.IsTracked(name, exclusions))
-            .Select(name => new StoredCollection(database, name) { IsInOneShardDatabase = _identity.IsOneShard })
+            .Select(name => new StoredCollection(database, name, keys) { IsInOneShardDatabase = _identity.IsOneShard })
             .ToList();
         await ResetPass.ForEachAsync(_collections, static (collection, token) => collection.CaptureAsync(token), cancellationToken)
             .ConfigureAwait(false);
@@ -74,7 +74,7 @@ internal sealed class StoredDatabase(DatabaseClient database)
         await _views.RemoveUsersOfAsync(analyzers, pass, cancellationToken).ConfigureAwait(false);
         foreach (var name in _currentNames.Where(name => database.IsTracked(name, pass.Exclusions)))
         {
-            var collection = _collections.Find(stored => stored.Name == name) ?? new StoredCollection(database, name);
+            var collection = _collections.Find(stored => stored.Name == name) ?? new StoredCollection(database, name, keys);
             await collection.RemoveUsersOfAsync(analyzers, pass, cancellationToken).ConfigureAwait(false);
         }
     }

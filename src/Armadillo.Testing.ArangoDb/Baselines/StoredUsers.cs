@@ -5,9 +5,9 @@ namespace Armadillo.Testing.ArangoDb.Baselines;
 
 /// <summary>
 /// The users at the baseline. They are read from the collection <c>_users</c>, where a new password shows too. They are changed through
-/// <c>/_api/user</c> where that is possible, and otherwise written back as arangorestore does. Both update the caches of the servers.
+/// <c>/_api/user</c> where that is possible, and otherwise written back as arangorestore does. Both update that server's cache.
 /// </summary>
-internal sealed class StoredUsers(DatabaseClient system, OtherCoordinators others)
+internal sealed class StoredUsers(DatabaseClient system)
 {
     /// <summary>
     /// Inserts or replaces a user by name, with the hash of the password: <c>processRestoreUsersBatch</c> in RestReplicationHandler.cpp.
@@ -99,13 +99,8 @@ internal sealed class StoredUsers(DatabaseClient system, OtherCoordinators other
             .ToDictionary();
         if (user is null || !await TryRestoreSettingsAsync(name, user, pass, cancellationToken).ConfigureAwait(false))
         {
-            // A coordinator that gets the request reloads its users at once.
-            foreach (var server in others.Connect(system.Name).Prepend(system))
-            {
-                await pass.ChangeAsync($"user {name}", server.SendAsync(HttpMethod.Put, RestorePath, stored.Document, cancellationToken))
-                    .ConfigureAwait(false);
-            }
-
+            await pass.ChangeAsync($"user {name}", system.SendAsync(HttpMethod.Put, RestorePath, stored.Document, cancellationToken))
+                .ConfigureAwait(false);
             grants = stored.Grants;
         }
 

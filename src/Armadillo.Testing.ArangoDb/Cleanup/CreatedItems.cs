@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Cleanup;
 
@@ -15,8 +16,8 @@ internal static class CreatedItems
             return [];
         }
 
-        var path = Array.ConvertAll(address.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries), Uri.UnescapeDataString);
-        var (database, rest) = path is ["_db", var name, .. var inside] ? (name, inside) : ("_system", path);
+        var path = ApiPath.Parse(address.AbsolutePath);
+        var (database, rest) = (path.DatabaseName, Array.ConvertAll(path.Route, Uri.UnescapeDataString));
         if (rest is not ["_api", "database" or "user" or "collection" or "view" or "gharial" or "analyzer", ..])
         {
             return [];

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Data;
 using Armadillo.Testing.ArangoDb.Topologies;
 
 namespace Armadillo.Testing.ArangoDb.Cleanup;
@@ -15,7 +16,7 @@ internal sealed class DatabaseItemCheck(
     /// <summary>All kinds, in the order in which leftovers must be removed: what refers to others comes first.</summary>
     public static IReadOnlyList<DatabaseItemCheck> All { get; } =
     [
-        new("transaction", "/_api/transaction", ParseTransactions) { IsListedEverywhere = true },
+        new("transaction", "/_api/transaction", ParseTransactions) { IsListedEverywhere = true, IsKeptByCoordinators = true },
         new("task", "/_api/tasks", ParseTasks) { IsCoveredByReset = false },
         new("graph", "/_api/gharial", ParseGraphs),
         new("view", "/_api/view", static (answer, _) => ParseNames(answer)),
@@ -30,6 +31,9 @@ internal sealed class DatabaseItemCheck(
 
     /// <summary>Whether the superuser gets the items of all databases in each one, without a word about where they belong.</summary>
     private bool IsListedEverywhere { get; init; }
+
+    /// <summary>Whether each coordinator has items of its own, and is asked only for those.</summary>
+    private bool IsKeptByCoordinators { get; init; }
 
     public async Task<IReadOnlyCollection<string>> ListAsync(ArangoTopology topology, CancellationToken cancellationToken)
     {
@@ -85,10 +89,19 @@ internal sealed class DatabaseItemCheck(
     private static bool IsFoxxQueueManager(JsonObject task) =>
         $"{task["id"]}" == "foxx-queue-manager" || $"{task["command"]}".Contains("foxx/queues/manager", StringComparison.Ordinal);
 
-    private async Task<IEnumerable<string>> ListAsync(ArangoTopology topology, string database, CancellationToken cancellationToken) =>
-        await DataRequests.GetAsync(topology, GetPath(database) + listQueryString, cancellationToken).ConfigureAwait(false) is { } response
-            ? parseItems(response, database).Select(item => $"{database}/{item}")
-            : [];
+    private async Task<IEnumerable<string>> ListAsync(ArangoTopology topology, string database, CancellationToken cancellationToken)
+    {
+        if (DataRequests.FindServer(topology) is not { } first)
+        {
+            return [];
+        }
+
+        var servers = IsKeptByCoordinators ? OpenTransactions.ListOwners(topology, first) : [first];
+        var listPath = GetPath(database) + (IsKeptByCoordinators ? OpenTransactions.GetListQuery(first) : listQueryString);
+        var responses = await Task.WhenAll(servers.Select(server => DataRequests.GetAsync(server, listPath, cancellationToken)))
+            .ConfigureAwait(false);
+        return responses.OfType<JsonNode>().SelectMany(response => parseItems(response, database)).Select(item => $"{database}/{item}");
+    }
 
     private string GetPath(string database) => $"/_db/{Uri.EscapeDataString(database)}{path}";
 }

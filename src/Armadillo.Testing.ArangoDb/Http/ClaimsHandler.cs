@@ -26,15 +26,15 @@ internal sealed class ClaimsHandler(DeploymentClaims claims, HttpMessageHandler 
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var path = request.RequestUri!.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        var (database, route) = path is ["_db", var name, .. var rest] ? (Uri.UnescapeDataString(name), rest) : (SystemDatabase, path);
+        var path = ApiPath.Parse(request.RequestUri!.AbsolutePath);
+        var (database, route) = (path.DatabaseName, path.Route);
         var isReading = request.Method == HttpMethod.Get || request.Method == HttpMethod.Head;
         if (route is ["_api", var data, ..] && _dataRoutes.Contains(data))
         {
             if (database == SystemDatabase)
             {
                 var own = $"/_db/{Uri.EscapeDataString(claims.MainDatabase)}/{string.Join('/', route)}{request.RequestUri.Query}";
-                request.RequestUri = new Uri(request.RequestUri, own);
+                request.RequestUri = new Uri(request.RequestUri, path.VersionPrefix + own);
             }
             else if (!isReading && !claims.Contains(DeploymentClaims.Database, database))
             {

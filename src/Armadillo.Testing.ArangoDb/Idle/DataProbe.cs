@@ -19,7 +19,9 @@ internal sealed class DataProbe(ArangoTopology arango) : ActivityProbe
         var servers = arango.Servers.Where(server => server.Role == arango.Spec.EntryPointRole && server.State == InstanceState.Running);
         foreach (var server in arango is ArangoCluster ? servers.Take(1) : servers)
         {
-            foreach (var id in await new OpenTransactions(server).ListAsync(cancellationToken).ConfigureAwait(false))
+            var lists = OpenTransactions.ListOwners(arango, server)
+                .Select(owner => new OpenTransactions(owner).ListAsync(cancellationToken));
+            foreach (var id in (await Task.WhenAll(lists).ConfigureAwait(false)).SelectMany(ids => ids))
             {
                 if (arango.AbandonedTransactions?.Contains(id) != true)
                 {

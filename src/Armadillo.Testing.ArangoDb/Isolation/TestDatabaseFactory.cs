@@ -52,6 +52,7 @@ internal static class TestDatabaseFactory
     public static async Task DeleteAsync(ArangoTopology topology, TestDatabase database)
     {
         database.Close();
+        topology.DatabaseNames.AddTestDatabase(database.Name);
         var path = $"/_api/database/{Uri.EscapeDataString(database.Name)}";
         await DataRequests.DeleteAsync(topology, path, CancellationToken.None).ConfigureAwait(false);
         await DataRequests.DeleteAsync(topology, $"/_api/user/{database.User}", CancellationToken.None).ConfigureAwait(false);
@@ -132,20 +133,22 @@ internal static class TestDatabaseFactory
         }
     }
 
-    private static Task WaitForCoordinatorsAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
+    private static async Task WaitForCoordinatorsAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
     {
         var coordinators = topology.Servers.Where(server => server is { Role: ArangoRole.Coordinator, State: InstanceState.Running })
             .Select(server => server.Instance).ToList();
         if (coordinators.Count < 2)
         {
-            return Task.CompletedTask;
+            return;
         }
 
+        await CoordinatorCatchUp.ReloadUsersAsync(login, topology.Token, coordinators.Skip(1), topology.Spec.Clients, cancellationToken)
+            .ConfigureAwait(false);
         var condition = Condition.When($"every coordinator knows the database {login.Database}", async (_, token) =>
         {
             var lag = await CoordinatorCatchUp.FindLagAsync(login, coordinators, topology.Spec.Clients, token).ConfigureAwait(false);
             return (lag is null, lag ?? "yes");
         });
-        return topology.Topology.WaitAsync(condition, KnownTimeout, cancellationToken);
+        await topology.Topology.WaitAsync(condition, KnownTimeout, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -46,8 +46,18 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
         .. spec.Memory is { } memory
             ? [new("ARANGODB_OVERRIDE_DETECTED_TOTAL_MEMORY", GetMemoryShare(role, memory))]
             : Array.Empty<KeyValuePair<string, string>>(),
+        .. GetInitialPassword(role, context),
         .. spec.Environment,
     ];
+
+    /// <summary>
+    /// Without it, root would have no password until the seed step has set the one of the spec. arangod reads the variable when it creates
+    /// root: <c>InitDatabaseFeature::prepare</c>.
+    /// </summary>
+    private KeyValuePair<string, string>[] GetInitialPassword(ArangoRole role, PlanContext context) =>
+        role is ArangoRole.SingleServer or ArangoRole.Coordinator && spec is { Authentication: true, ChangesRootPassword: true }
+            ? [new(ArangoSpec.PasswordVariable, secrets.GetRandomPassword(context.Directory))]
+            : [];
 
     /// <summary>Divides memory by role: in a cluster 8 % to all agents together, 69 % to database servers, 23 % to coordinators.</summary>
     /// <remarks>No default, because the variable also lowers <c>query.memory-limit</c>. Source: the manual of 3.12.</remarks>

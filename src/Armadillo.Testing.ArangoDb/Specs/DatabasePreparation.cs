@@ -65,6 +65,8 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
 
         if (isCluster && entryPoints.Count > 1)
         {
+            await CoordinatorCatchUp.ReloadUsersAsync(login, token, entryPoints.Skip(1), spec.Clients, cancellationToken)
+                .ConfigureAwait(false);
             await WaitForCoordinatorsAsync(entryPoints, login, cancellationToken).ConfigureAwait(false);
         }
     }

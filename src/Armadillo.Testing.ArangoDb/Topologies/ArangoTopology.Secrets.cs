@@ -1,4 +1,6 @@
+using Armadillo.Testing.ArangoDb.Authentication;
 using Armadillo.Testing.ArangoDb.Changes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -6,10 +8,10 @@ public abstract partial class ArangoTopology
 {
     /// <summary>
     /// Changes the JWT secret of all servers while they run. Afterwards they sign with the new one and accept tokens of both;
-    /// <see cref="Token"/> is a new one.
+    /// <see cref="Token"/> is a new one. After the test, the old secret is the only one again.
     /// </summary>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    /// <returns>Makes the servers refuse tokens of the old secret when it is disposed, at the latest after the test.</returns>
+    /// <returns>Makes the servers refuse tokens of the old secret when it is disposed.</returns>
     /// <exception cref="InvalidOperationException">The spec does not set <see cref="ArangoSpec.RotatableJwtSecret"/>.</exception>
     /// <exception cref="ArangoRequestException">A server does not support this, or does not respond.</exception>
     public async Task<TemporaryChange> RotateJwtSecretAsync(CancellationToken cancellationToken = default)
@@ -36,26 +38,46 @@ public abstract partial class ArangoTopology
             throw new ArangoRequestException($"The JWT secret cannot be changed while {suspendedServer.Name} is suspended; resume it first.");
         }
 
-        var (secrets, directory) = (Spec.CreateSecrets(), Topology.Workspace.Directory);
+        // A rotation by the fixture or a set-up belongs to the baseline.
+        if (ResourceOwner.Current is not { Test: null })
+        {
+            var previous = Spec.CreateSecrets().ReadSecret(Topology.Workspace.Directory);
+            await Changes.ApplyAsync(
+                "the JWT secret is rotated",
+                static _ => Task.CompletedTask,
+                async token =>
+                {
+                    await ActivateSecretAsync(previous, token).ConfigureAwait(false);
+                    await RemovePassiveSecretAsync(token).ConfigureAwait(false);
+                },
+                cancellationToken).ConfigureAwait(false);
+        }
+
         return await Changes.ApplyAsync(
             "tokens of two JWT secrets are accepted",
-            async token =>
-            {
-                // Each server must know the new secret before the first one signs with it.
-                await secrets.AddPassiveSecretAsync(directory, token).ConfigureAwait(false);
-                await ReloadSecretsAsync(token).ConfigureAwait(false);
-                await secrets.SwapSecretsAsync(directory, token).ConfigureAwait(false);
-                await ReloadSecretsAsync(token).ConfigureAwait(false);
-                _connection.Token = secrets.GetToken(directory);
-            },
-            token =>
-            {
-                // A cancelled change may not have got this far.
-                _connection.Token = secrets.GetToken(directory);
-                secrets.RemovePassiveSecret(directory);
-                return ReloadSecretsAsync(token);
-            },
+            token => ActivateSecretAsync(TopologySecrets.CreateSecret(), token),
+            RemovePassiveSecretAsync,
             cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task ActivateSecretAsync(string secret, CancellationToken cancellationToken)
+    {
+        // Each server must know the secret before the first one signs with it.
+        var (secrets, directory) = (Spec.CreateSecrets(), Topology.Workspace.Directory);
+        await secrets.AddPassiveSecretAsync(directory, secret, cancellationToken).ConfigureAwait(false);
+        await ReloadSecretsAsync(cancellationToken).ConfigureAwait(false);
+        await secrets.SwapSecretsAsync(directory, cancellationToken).ConfigureAwait(false);
+        await ReloadSecretsAsync(cancellationToken).ConfigureAwait(false);
+        _connection.Token = secrets.GetToken(directory);
+    }
+
+    private Task RemovePassiveSecretAsync(CancellationToken cancellationToken)
+    {
+        // A cancelled activation may not have set the token.
+        var (secrets, directory) = (Spec.CreateSecrets(), Topology.Workspace.Directory);
+        _connection.Token = secrets.GetToken(directory);
+        secrets.RemovePassiveSecret(directory);
+        return ReloadSecretsAsync(cancellationToken);
     }
 
     private Task ReloadSecretsAsync(CancellationToken cancellationToken) => Task.WhenAll(TemporaryChanges.SelectRunning(Servers).Select(async server =>

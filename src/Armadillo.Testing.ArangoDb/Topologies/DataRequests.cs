@@ -11,13 +11,12 @@ internal static class DataRequests
 
     /// <summary>Requests a list. A server without the route has no items.</summary>
     /// <returns>The response; null when no server runs, the route is missing or the database is gone.</returns>
-    public static async Task<JsonNode?> GetAsync(ArangoTopology topology, string path, CancellationToken cancellationToken)
-    {
-        if (FindServer(topology) is not { } server)
-        {
-            return null;
-        }
+    public static async Task<JsonNode?> GetAsync(ArangoTopology topology, string path, CancellationToken cancellationToken) =>
+        FindServer(topology) is { } server ? await GetAsync(server, path, cancellationToken).ConfigureAwait(false) : null;
 
+    /// <inheritdoc cref="GetAsync(ArangoTopology, string, CancellationToken)"/>
+    public static async Task<JsonNode?> GetAsync(ArangoServer server, string path, CancellationToken cancellationToken)
+    {
         var response = await server.SendAsync(HttpMethod.Get, path, null, cancellationToken).ConfigureAwait(false);
         return response.Status switch
         {

@@ -1,5 +1,6 @@
 using System.Collections.Specialized;
 using System.Web;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.ArangoDb.Wire;
@@ -10,10 +11,8 @@ internal sealed class ApiCall
     public ApiCall(ProtocolRequest request, string? body)
     {
         var target = request.HttpTarget!;
-
-        // The server reads several slashes as one, and some drivers send them.
-        var segments = target.Path.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        var route = segments is ["_db", _, .. var rest] ? rest : segments;
+        var (_, database, route) = ApiPath.Parse(target.Path);
+        string[] segments = database is null ? route : ["_db", database, .. route];
         (Request, Body, Method) = (request, body, target.Method);
         Path = $"/{string.Join('/', segments)}{(segments.Length > 0 && target.Path.EndsWith('/') ? "/" : "")}";
         Route = route is ["_api", .. var below] ? Array.ConvertAll(below, Uri.UnescapeDataString) : [];
@@ -27,6 +26,7 @@ internal sealed class ApiCall
 
     public string Method { get; }
 
+    /// <summary>The path without the version of the API.</summary>
     public string Path { get; }
 
     /// <summary>The segments after <c>/_api</c>; none for another path.</summary>

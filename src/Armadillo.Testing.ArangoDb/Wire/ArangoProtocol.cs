@@ -1,3 +1,4 @@
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.ArangoDb.Wire;
@@ -45,11 +46,18 @@ internal sealed class ArangoProtocol : HttpWireProtocol, IWireProtocol
         return _transactions.Describe(call) ?? SchemaRequests.Describe(call) ?? AgencyCalls.Describe(call) ?? request;
     }
 
-    protected override string FindDatabase(HttpRequestTarget target) =>
-        target.Path.Split('/', StringSplitOptions.RemoveEmptyEntries) is ["_db", var name, ..] ? Uri.UnescapeDataString(name) : "_system";
+    protected override string FindDatabase(HttpRequestTarget target) => ApiPath.Parse(target.Path).DatabaseName;
 
-    protected override string? FindPathInDatabase(HttpRequestTarget target) =>
-        target.Path.Split('/', 3, StringSplitOptions.RemoveEmptyEntries) is ["_db", _, var rest] ? $"/{rest}" : null;
+    protected override string? FindPathInDatabase(HttpRequestTarget target)
+    {
+        var path = ApiPath.Parse(target.Path);
+        if (path is { VersionPrefix: "", Database: null } or { Route: [] })
+        {
+            return null;
+        }
+
+        return $"/{string.Join('/', path.Route)}{(target.Path.EndsWith('/') ? "/" : "")}";
+    }
 
     protected override bool ReadsResponseBody(ProtocolRequest request) => request is ArangoRequest or CursorBatch { CountsRows: true };
 

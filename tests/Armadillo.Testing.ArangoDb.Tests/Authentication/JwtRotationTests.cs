@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Authentication;
 
@@ -41,6 +42,33 @@ public sealed class JwtRotationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Enterprise)]
+    public async Task The_next_test_has_the_secret_with_which_the_fixture_became_ready()
+    {
+        await using var tests = new TestSeries<RotatedAtStart>(() => new());
+        var fixture = tests.Fixture;
+        string? baseline = null;
+        string? rotated = null;
+
+        await tests.RunAsync(async () =>
+        {
+            baseline = fixture.Running.Token;
+            await (await fixture.Running.RotateJwtSecretAsync()).UndoAsync();
+            await fixture.Running.RotateJwtSecretAsync();
+            rotated = fixture.Running.Token;
+        });
+
+        await tests.RunAsync(async () =>
+        {
+            Assert.Equal(baseline, fixture.Running.Token);
+            Assert.Equal(HttpStatusCode.OK, GetStatus(fixture.Server, baseline!));
+            Assert.Equal(HttpStatusCode.Unauthorized, GetStatus(fixture.Server, rotated!));
+            using var response = await fixture.Server.HttpClient.GetAsync("/_api/version");
+            Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        });
+    }
+
+    [Fact]
     public async Task The_error_names_the_property_that_rotation_requires()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer);
@@ -67,5 +95,16 @@ public sealed class JwtRotationTests : IAsyncLifetime
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(server.Endpoint, path)) { Headers = { Authorization = new AuthenticationHeaderValue("bearer", token) } };
         using var answer = client.Send(request);
         return answer.StatusCode;
+    }
+
+    private sealed class RotatedAtStart : SingleServerFixture
+    {
+        public ArangoTopology Running => GetServer<ArangoTopology>();
+
+        protected override SingleServerSpec Configure(SingleServerSpec spec) =>
+            spec with { Arangod = Lab.TestedArangod, RotatableJwtSecret = true };
+
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken) =>
+            await (await Running.RotateJwtSecretAsync(cancellationToken)).UndoAsync(cancellationToken);
     }
 }

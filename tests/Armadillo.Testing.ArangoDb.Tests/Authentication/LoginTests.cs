@@ -30,6 +30,18 @@ public sealed class LoginTests
         Assert.Empty(await single.Server.QueryAsync("FOR o IN orders RETURN o", database: "shop"));
     }
 
+    [Fact]
+    public async Task Root_has_a_password_before_the_seed_step()
+    {
+        await using var lab = new Lab();
+        await using var topology = await lab.TopologyStarter.StartAsync(Lab.SingleServer.ToTopologySpec() with { Seeds = [] });
+        await using var single = new ArangoSingleServer(topology, TimeProvider.System);
+
+        var error = await Assert.ThrowsAsync<ArangoRequestException>(() => single.Server.LogInAsync("root", ""));
+
+        Assert.Equal(401, error.Response?.Status);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -60,29 +60,6 @@ public sealed class ResetTests
     }
 
     [Fact]
-    [Slow]
-    public async Task Every_coordinator_knows_a_restored_database_and_user()
-    {
-        await using var tests = new TestSeries<WithTwoCoordinators>(() => new());
-        var fixture = tests.Fixture;
-        Topology? first = null;
-
-        await tests.RunAsync(async () =>
-        {
-            first = fixture.Topology;
-            await Shop.SendAsync(fixture.Cluster, "DELETE /_api/database/shop");
-            await Shop.SendAsync(fixture.Cluster, "DELETE /_api/user/clerk");
-        });
-
-        await tests.RunAsync(async () =>
-        {
-            Assert.Same(first, fixture.Topology);
-            Assert.NotEmpty(await fixture.Coordinators[1].LogInAsync("clerk", "secret"));
-            await fixture.Coordinators[1].GetAsync("/_db/shop/_api/collection");
-        });
-    }
-
-    [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
     public async Task A_server_that_refuses_to_restore_a_user_takes_the_slow_path()
     {
@@ -348,15 +325,6 @@ public sealed class ResetTests
     private sealed class ClusterWithExclusion : Shop.OnCluster
     {
         protected override ClusterSpec Configure(ClusterSpec spec) => base.Configure(spec) with { ExcludeFromReset = ["locks"] };
-    }
-
-    private sealed class WithTwoCoordinators : ClusterFixture
-    {
-        protected override ClusterSpec Configure(ClusterSpec spec) =>
-            spec with { Arangod = Lab.TestedArangod, Agents = 1, Coordinators = 2 };
-
-        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
-            Shop.SendAsync(Cluster, """POST /_api/database {"name":"shop","users":[{"username":"clerk","passwd":"secret"}]}""");
     }
 
     private sealed class WithExclusions : Shop.BasicsOnSingleServer

@@ -60,7 +60,13 @@ internal static class Shop
     /// <summary>They need the whole baseline.</summary>
     public static IReadOnlyList<StateChange<ArangoTopology>> FurtherChanges { get; } =
     [
-        Fast("use an autoincrement key", "POST /_db/shop/_api/document/numbered {}"),
+        new("use an autoincrement key", static async (arango, _, _) =>
+        {
+            // An earlier change of the same test may have taken keys, but no earlier test.
+            var count = (await SendAsync(arango, "GET /_db/shop/_api/collection/numbered/count"))["count"]!.GetValue<int>();
+            Assert.Equal($"{count + 1}", $"{(await SendAsync(arango, "POST /_db/shop/_api/document/numbered {}"))["_key"]}");
+        })
+        { IsFast = true },
         Fast(
             "create a view",
             """POST /_db/shop/_api/view {"name":"search","type":"arangosearch","links":{"products":{"includeAllFields":true}}}"""),
@@ -160,10 +166,13 @@ internal static class Shop
     }
 
     /// <summary>Sends a request of the form <c>METHOD PATH BODY</c>, which must succeed.</summary>
-    public static async Task<JsonNode> SendAsync(ArangoTopology arango, string request)
+    public static Task<JsonNode> SendAsync(ArangoTopology arango, string request) =>
+        SendAsync(arango.Servers.First(server => server.Role is ArangoRole.SingleServer or ArangoRole.Coordinator), request);
+
+    /// <inheritdoc cref="SendAsync(ArangoTopology, string)"/>
+    public static async Task<JsonNode> SendAsync(ArangoServer server, string request)
     {
         var parts = request.Split(' ', 3);
-        var server = arango.Servers.First(server => server.Role is ArangoRole.SingleServer or ArangoRole.Coordinator);
         var response = await server.SendAsync(new HttpMethod(parts[0]), parts[1], parts.Length > 2 ? JsonNode.Parse(parts[2]) : null);
         Assert.True(response.IsSuccess, $"{request}: {response}");
         return response.Json!;

@@ -43,6 +43,16 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
     });
 
     [Fact]
+    public Task A_point_selects_a_path_that_begins_with_the_version_of_the_API() => servers.Tests.RunAsync(async () =>
+    {
+        var point = await Database.FailurePoints.SetAsync(Requests.Http("POST", "/_api/cursor"), ArangoErrors.Unavailable);
+
+        using var response = await Database.HttpClient.PostAsync($"/_arango/v0/_db/{Database.Name}/_api/cursor", new StringContent("{}"));
+
+        Assert.Equal(1, await point.CountHitsAsync());
+    });
+
+    [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
     public Task A_lock_timeout_is_like_the_real_one() => servers.Tests.RunAsync(async () =>
     {

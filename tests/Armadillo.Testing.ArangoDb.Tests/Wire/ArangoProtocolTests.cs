@@ -26,6 +26,8 @@ public sealed class ArangoProtocolTests
     [InlineData("DELETE /_api/document/users", """["users/a",{"_key":"b"}]""", "Delete users [_key=a] | Delete users [_key=b]")]
     [InlineData("PUT /_api/document/users?onlyget=true", """["a"]""", "Read users [_key=a]")]
     [InlineData("PUT /_api/collection/users/truncate", "", "Delete users []")]
+    [InlineData("GET /_arango/v0/_db/shop/_api/document/users/a", "", "Read users [_key=a]")]
+    [InlineData("GET /_db/shop/_arango/v0/_api/document/users/a", "", "Read users [_key=a]")]
     [InlineData("PATCH /_api/gharial/g/vertex/users/a", """{"n":1}""", "Update users [_key=a] n=1")]
     [InlineData("POST /_api/transaction", """{"action":"function () {}"}""", "")]
     public void A_request_for_documents_has_its_collection_keys_and_values(string line, string body, string expected) =>

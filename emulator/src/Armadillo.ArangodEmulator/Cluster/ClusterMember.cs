@@ -38,7 +38,7 @@ internal sealed class ClusterMember
         _log = server.Log;
         _advertised = server.Options.Text("cluster.my-advertised-endpoint");
         Agency = new AgencyClient(server.Peers, agencyEndpoints, server.State.Id, server.Time);
-        Cache = new AgencyCache(Agency, server.Time) { Taking = AdoptRebootId };
+        Cache = new AgencyCache(Agency, server.Time) { Taking = Take };
         _commits = new GroupCommit(Agency);
         Ids = new IdPool(Agency);
         Plan = new ClusterPlan(Cache);
@@ -51,6 +51,7 @@ internal sealed class ClusterMember
         {
             StopAfter = server.Options.Seconds("cluster.no-heartbeat-delay-before-shutdown"),
             Health = () => server.State.Role == ServerRole.DbServer ? StorageHealth.Of(server.DataDirectory) : null,
+            CatchUp = CatchUp,
         };
     }
 
@@ -61,6 +62,10 @@ internal sealed class ClusterMember
     public IdPool Ids { get; }
 
     public ClusterPlan Plan { get; }
+
+    public DroppedDatabases Dropped { get; } = new();
+
+    public ServerProcess Process => new(_state.Id, _state.RebootId);
 
     public TimeProvider Time => _server.Time;
 
@@ -106,6 +111,7 @@ internal sealed class ClusterMember
             _heartbeat.Enter("SERVING");
             await TouchCurrentAsync(cancellationToken);
             await _bootstrap.WaitForOwnHealthAsync(cancellationToken);
+            CatchUp();
         }
         else
         {
@@ -120,6 +126,7 @@ internal sealed class ClusterMember
         {
             await _heartbeat.BeatAsync(Agency.Patience, cancellationToken);
             new PlanExecutor(_server, this).Start(_server.Stop.Stopping);
+            _ = _server.Replication.Transactions.WatchCoordinatorsAsync(_server.Stop.Stopping);
             Logs.Start(_server.Stop.Stopping);
             _state.ClusterState = "SERVING";
             _heartbeat.Start();
@@ -157,6 +164,21 @@ internal sealed class ClusterMember
         {
             throw new HttpRequestException($"gave up waiting for {endpoint}", e);
         }
+    }
+
+    private void Take(ObjectValue tree)
+    {
+        AdoptRebootId(tree);
+        if (_state.Role == ServerRole.Coordinator)
+        {
+            Dropped.Take(tree);
+        }
+    }
+
+    private void CatchUp()
+    {
+        _server.Users.NoticeVersion();
+        Dropped.ForgetAll();
     }
 
     /// <summary>

@@ -41,6 +41,9 @@ internal sealed class Heartbeat(AgencyClient agency, ServerState state, FailureP
     /// <summary>What a DB server says about its storage; coordinators have none.</summary>
     public Func<JsonObject?> Health { get; set; } = () => null;
 
+    /// <summary>Takes over what arangod learns from the agency only once for each beat.</summary>
+    public Action CatchUp { get; init; } = static () => { };
+
     /// <summary>One beat with the present state.</summary>
     public Task<bool> BeatAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -74,6 +77,7 @@ internal sealed class Heartbeat(AgencyClient agency, ServerState state, FailureP
             while (!cancellationToken.IsCancellationRequested)
             {
                 var startedAt = time.GetTimestamp();
+                CatchUp();
                 if (await TryRoundAsync(cancellationToken))
                 {
                     lastSuccess = time.GetTimestamp();

@@ -37,6 +37,11 @@ internal sealed record CollectionProperties(
             }
         }
 
+        if (Flag(body, "isSmart", false) || Flag(body, "isDisjoint", false) || Text(body, "smartGraphAttribute") is { Length: > 0 })
+        {
+            throw DataError.NotEmulated("smart collections");
+        }
+
         var type = Number(body, "type", DocumentType);
         var keys = body["keyOptions"] as JsonObject ?? [];
         var keyType = KeyGenerators.ReadType(keys);

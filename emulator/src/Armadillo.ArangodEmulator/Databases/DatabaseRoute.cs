@@ -42,7 +42,8 @@ internal sealed class DatabaseRoute(ServerContext server) : DataRoute(server)
 
     private static Reply Result(JsonNode result) => Reply.Ok(new JsonObject { ["result"] = result });
 
-    private JsonArray Names(Func<string, bool> shown) => new([.. Databases.Names.Where(shown).Select(static n => (JsonNode)n)]);
+    private JsonArray Names(Func<string, bool> shown) =>
+        new([.. Databases.Names.Union(Server.Cluster?.Dropped.Names ?? []).Where(shown).Select(static n => (JsonNode)n)]);
 
     private static void CheckSystem(ServerRequest request)
     {

@@ -15,7 +15,7 @@ internal sealed class ReplicationService
         Reports = new ShardReports(server, cluster);
         Writes = new LeaderWrites(server, cluster, Reports);
         Followers = new Followers(server, cluster, Reports, Writes);
-        Transactions = new ShardTransactions(server);
+        Transactions = new ShardTransactions(server, cluster.Cache);
     }
 
     public ShardReports Reports { get; }

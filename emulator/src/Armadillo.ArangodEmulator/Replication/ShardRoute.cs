@@ -88,7 +88,10 @@ internal sealed class ShardRoute(ServerContext server) : DataRoute(server)
             case "POST":
                 var timeout = body.NumberAt("lockTimeout") is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : Timeout.InfiniteTimeSpan;
                 var mode = Enum.Parse<AccessMode>(body.TextAt("mode") ?? "");
-                return transactions.BeginAsync(id, shard, CheckLeads(shard, collection), mode, timeout, body.NumberAt("maxSize") ?? long.MaxValue, request.Aborted);
+                var coordinator = ServerProcess.From(body.At("coordinator"));
+                var maxSize = body.NumberAt("maxSize") ?? long.MaxValue;
+                return transactions.BeginAsync(
+                    id, coordinator, shard, CheckLeads(shard, collection), mode, timeout, maxSize, request.Aborted);
             case "PUT":
                 return transactions.CommitAsync(id, shard, collection, request.QueryFlag("waitForSync"));
             default:

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Agency.Store;
+using Armadillo.ArangodEmulator.Cluster;
 using Armadillo.ArangodEmulator.Collections;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
@@ -9,18 +11,31 @@ using Armadillo.ArangodEmulator.Transactions;
 namespace Armadillo.ArangodEmulator.Replication;
 
 /// <summary>The parts of coordinators' transactions that concern shards which this server leads. The followers hear of the commit only.</summary>
-internal sealed class ShardTransactions(ServerContext server)
+internal sealed class ShardTransactions(ServerContext server, AgencyCache cache)
 {
-    // A coordinator that is gone aborts nothing any more. From the source: longer than it would wait itself.
+    // For an abort that does not arrive. From the source: longer than the coordinator would wait itself.
     private static readonly TimeSpan _idleTimeout = TimeSpan.FromMinutes(5);
 
     private readonly ServerContext _server = server;
     private readonly ConcurrentDictionary<(string Id, string Shard), Part> _parts = new();
 
-    public async Task BeginAsync(string id, Shard shard, Collection collection, AccessMode mode, TimeSpan lockTimeout, long maxSize, CancellationToken cancellationToken)
+    /// <summary>Aborts the transactions of each coordinator that restarts or fails, as <c>Manager::buildCallbackGuard</c> does.</summary>
+    public async Task WatchCoordinatorsAsync(CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            var view = cache.Now;
+            AbortOrphans(view.Tree);
+            await cache.NewerAsync(view, _idleTimeout, cancellationToken);
+        }
+    }
+
+    public async Task BeginAsync(
+        string id, ServerProcess coordinator, Shard shard, Collection collection, AccessMode mode, TimeSpan lockTimeout, long maxSize,
+        CancellationToken cancellationToken)
     {
         var changes = new LocalTransaction(_server.Data, LocalTransaction.Limit(_server.Options, maxSize));
-        var part = new Part(id, changes);
+        var part = new Part(id, coordinator, changes);
         if (mode >= AccessMode.Write)
         {
             await _server.Data.Locks.HoldAsync(changes, collection.Id, mode == AccessMode.Exclusive, lockTimeout, cancellationToken);
@@ -44,6 +59,9 @@ internal sealed class ShardTransactions(ServerContext server)
         {
             changes.Open(collection);
         }
+
+        // The coordinator may have ended during the wait for the lock.
+        AbortOrphans(cache.Now.Tree);
     }
 
     /// <summary>The shard as its transaction sees it.</summary>
@@ -93,6 +111,17 @@ internal sealed class ShardTransactions(ServerContext server)
         }
     }
 
+    private void AbortOrphans(ObjectValue tree)
+    {
+        foreach (var (key, part) in _parts)
+        {
+            if (part.Coordinator.HasEnded(tree) && _parts.TryRemove(key, out _))
+            {
+                End(part);
+            }
+        }
+    }
+
     private void End(Part part)
     {
         part.Idle?.Dispose();
@@ -111,9 +140,11 @@ internal sealed class ShardTransactions(ServerContext server)
 
     private static DataError NotFound(string id) => new(404, 1655, $"transaction '{id}' not found");
 
-    private sealed class Part(string id, LocalTransaction changes)
+    private sealed class Part(string id, ServerProcess coordinator, LocalTransaction changes)
     {
         private bool _ended;
+
+        public ServerProcess Coordinator => coordinator;
 
         public ITimer? Idle { get; set; }
 

@@ -26,7 +26,7 @@ internal sealed class NotEmulatedRoute : IRoute
 {
     public IEnumerable<string> Paths =>
     [
-        "/_admin/aardvark", "/_admin/actions", "/_admin/activities", "/_admin/async-registry", "/_admin/auth/reload", "/_admin/backup",
+        "/_admin/aardvark", "/_admin/actions", "/_admin/activities", "/_admin/async-registry", "/_admin/backup",
         "/_admin/cluster-info", "/_admin/compact", "/_admin/database/target-version", "/_admin/deployment", "/_admin/echo",
         "/_admin/execute", "/_admin/job", "/_admin/license", "/_admin/options-description", "/_admin/options-public", "/_admin/routing",
         "/_admin/server/databaseDefaults", "/_admin/server/encryption",

@@ -46,6 +46,7 @@ internal static class RouteList
         new TimeRoute(server),
         new EngineRoute(),
         new ReloadRoute(),
+        new UserReloadRoute(server),
         .. Data(server),
         new TaskRoute(),
         new EmptyListsRoute(server),
@@ -84,7 +85,7 @@ internal static class RouteList
         _ =>
         [
             new DatabaseRoute(server), new DocumentRoute(server), new ShardRoute(server), new LastTickRoute(server),
-            new NoDataRoute(_data),
+            new ShardPropertiesRoute(server), new NoDataRoute([.. _data.Except([ShardPropertiesRoute.Root])]),
         ],
     };
 }

@@ -47,6 +47,7 @@ internal static class AnalyzerProperties
         }
 
         CompleteParts(properties);
+        AnalyzerValues.Check(properties);
         return properties;
 
         JsonObject Fill(string template, params string[] required) => Array.Find(required, name => given[name] is null) is { } missing

@@ -24,6 +24,9 @@ internal sealed class ArangodServer(OptionValues options, ServerLog log, TimePro
 
     private static readonly TimeSpan _closeLimit = TimeSpan.FromSeconds(1);
 
+    /// <summary>A leader that cannot be reached aborts its part of a transaction when this coordinator restarts or fails.</summary>
+    private static readonly TimeSpan _abortLimit = TimeSpan.FromSeconds(5);
+
     private readonly List<IDisposable> _held = [];
 
     public async Task<int> RunAsync()
@@ -196,6 +199,7 @@ internal sealed class ArangodServer(OptionValues options, ServerLog log, TimePro
     {
         server.State.Phase = "in shutdown";
         server.State.Stopping = true;
+        await server.Transactions.ShutDownAsync().WaitAsync(_abortLimit, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (options.Milliseconds("emulator.shutdown-delay") is { Ticks: > 0 } delay)
         {
             await Task.Delay(delay, time);

@@ -135,7 +135,7 @@ internal sealed class CollectionCreation(ServerContext server, ClusterMember clu
 
     private List<JsonObject> Entries(ObjectValue tree, string database, IReadOnlyList<CollectionPlan> plans, List<string> names)
     {
-        var placement = new Placement(tree, cluster.Plan.All(tree));
+        var placement = new Placement(tree, cluster.Plan.In(tree, database));
         var entries = new List<JsonObject>();
         var next = 0;
         foreach (var plan in plans)

@@ -2,7 +2,10 @@ using Armadillo.ArangodEmulator.Agency.Store;
 
 namespace Armadillo.ArangodEmulator.Sharding;
 
-/// <summary>Spreads new shards evenly over the servers, beginning with those that have the least to do; none twice for one shard.</summary>
+/// <summary>
+/// Spreads new shards evenly over the servers, beginning with those that have the least of their database; none twice for one shard.
+/// Chance decides between equal servers, so that no test can rely on a leader, as with arangod.
+/// </summary>
 internal sealed class Placement
 {
     private static readonly string[] _drained = ["Target/CleanedServers", "Target/ToBeCleanedServers"];
@@ -14,7 +17,7 @@ internal sealed class Placement
 
     public Placement(ObjectValue tree, IEnumerable<PlannedCollection> planned)
     {
-        _servers = Usable(tree);
+        _servers = [.. Usable(tree).Shuffle()];
         foreach (var server in planned.SelectMany(static c => c.Shards).SelectMany(static s => s.Servers))
         {
             _before[server] = Of(_before, server) + 1;

@@ -83,6 +83,7 @@ internal sealed class PlannedDatabases(ServerContext server) : IDatabases
         }
 
         await Cluster.Cache.SeenAsync(index, stopping);
+        Cluster.Dropped.Forget(name);
         if (await Cluster.Cache.FindAsync(tree => NobodyHas(tree, name) ? tree : null, _limit, stopping) is null)
         {
             throw DataError.ClusterTimeout();

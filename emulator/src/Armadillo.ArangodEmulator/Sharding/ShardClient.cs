@@ -91,7 +91,7 @@ internal sealed class ShardClient(ClusterMember cluster, PlannedCollection colle
     /// <summary>Lets the leader begin its part of the transaction.</summary>
     public Task BeginAsync(PlannedShard shard, AccessMode mode, TimeSpan lockTimeout, long maxSize, CancellationToken cancellationToken)
     {
-        var body = new JsonObject { ["mode"] = mode.ToString(), ["maxSize"] = maxSize };
+        var body = new JsonObject { ["mode"] = mode.ToString(), ["maxSize"] = maxSize, ["coordinator"] = cluster.Process.ToJson() };
         if (lockTimeout != Timeout.InfiniteTimeSpan)
         {
             body["lockTimeout"] = (long)lockTimeout.TotalMilliseconds;

@@ -1,4 +1,5 @@
 using Armadillo.ArangodEmulator.Authentication;
+using Armadillo.ArangodEmulator.Cluster;
 using Armadillo.ArangodEmulator.Http;
 using Armadillo.ArangodEmulator.Server;
 using Armadillo.ArangodEmulator.Sharding;
@@ -13,6 +14,7 @@ internal sealed class OtherCoordinators(ServerContext server)
     private const string Local = "local";
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan _retryInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>On whose behalf a request is made: another coordinator names its client.</summary>
     public static Identity ClientOf(ServerRequest request) =>
@@ -28,24 +30,33 @@ internal sealed class OtherCoordinators(ServerContext server)
             return [];
         }
 
-        var answers = new List<PeerAnswer>();
-        var tree = cluster.Cache.Now.Tree;
-        var path = $"/_db/{Uri.EscapeDataString(request.Database)}{request.Path}?{Local}=true&{User}={Uri.EscapeDataString(request.Identity.User)}";
-        foreach (var id in tree.NodeAt("Current/Coordinators").Members.Keys.Where(id => id != server.State.Id))
+        var user = Uri.EscapeDataString(request.Identity.User);
+        var path = $"/_db/{Uri.EscapeDataString(request.Database)}{request.Path}?{Local}=true&{User}={user}";
+        var others = cluster.Cache.Now.Tree.NodeAt("Current/Coordinators").Members.Keys.Where(id => id != server.State.Id);
+        var answers = await Task.WhenAll(others.Select(id => AskAsync(cluster, id, path, request)));
+        return [.. answers.OfType<PeerAnswer>()];
+    }
+
+    /// <summary>As <c>Manager::toVelocyPack</c>, it also retries a refused connection, so a killed coordinator costs the timeout.</summary>
+    /// <returns>Null for one that has logged off, or does not answer in time.</returns>
+    private async Task<PeerAnswer?> AskAsync(ClusterMember cluster, string id, string path, ServerRequest request)
+    {
+        var startedAt = server.Time.GetTimestamp();
+        var left = _timeout;
+        while (left > TimeSpan.Zero && DbServers.Endpoint(cluster.Cache.Now.Tree, id) is { } endpoint)
         {
             try
             {
-                if (DbServers.Endpoint(tree, id) is { } endpoint)
-                {
-                    answers.Add(await server.Peers.SendAsync(new HttpMethod(request.Method), endpoint, path, null, _timeout, request.Aborted));
-                }
+                return await server.Peers.SendAsync(new HttpMethod(request.Method), endpoint, path, null, left, request.Aborted);
             }
             catch (HttpRequestException)
             {
-                // One that is gone has no transactions any more.
+                await Task.Delay(_retryInterval, server.Time, request.Aborted);
             }
+
+            left = _timeout - server.Time.GetElapsedTime(startedAt);
         }
 
-        return answers;
+        return null;
     }
 }

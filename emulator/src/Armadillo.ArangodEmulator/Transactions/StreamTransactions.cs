@@ -13,6 +13,7 @@ internal sealed class StreamTransactions(ServerContext server)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly Queue<string> _ended = new();
+    private readonly HashSet<Task> _endings = [];
     private bool _closed;
 
     public int Running
@@ -37,14 +38,37 @@ internal sealed class StreamTransactions(ServerContext server)
         }
     }
 
-    public void Add(string id, string database, Identity identity, IStreamTransaction transaction)
+    /// <summary>Aborts those that run, as <c>ManagerFeature::beginShutdown</c> does, and lets a commit that has begun finish.</summary>
+    public async Task ShutDownAsync()
     {
-        var entry = new Entry(id, database, identity.User, transaction);
-        entry.Idle = server.Time.CreateTimer(_ => _ = ExpireAsync(entry), null, IdleTimeout, Timeout.InfiniteTimeSpan);
+        List<Entry> running;
+        List<Task> endings;
         lock (_lock)
         {
-            _entries[id] = entry;
+            running = [.. _entries.Values.Where(static e => e.Status == TransactionStatus.Running)];
+            running.ForEach(e => End(e, TransactionStatus.Aborted));
+            endings = [.. _endings];
         }
+
+        await Task.WhenAll(running.Select(static e => e.Transaction.AbortAsync()).Concat(endings));
+    }
+
+    /// <exception cref="DataError">503 and 30: the server has begun to stop, so the transaction is aborted.</exception>
+    public async Task AddAsync(string id, string database, Identity identity, IStreamTransaction transaction)
+    {
+        var entry = new Entry(id, database, identity.User, transaction);
+        lock (_lock)
+        {
+            if (!server.State.Stopping)
+            {
+                entry.Idle = server.Time.CreateTimer(_ => _ = ExpireAsync(entry), null, IdleTimeout, Timeout.InfiniteTimeSpan);
+                _entries[id] = entry;
+                return;
+            }
+        }
+
+        await transaction.AbortAsync();
+        throw new DataError(503, 30, "shutdown in progress");
     }
 
     /// <exception cref="DataError">503 and 30 while the server is stopping softly.</exception>
@@ -107,6 +131,7 @@ internal sealed class StreamTransactions(ServerContext server)
     public async Task EndAsync(string id, string database, Identity identity, TransactionStatus status)
     {
         Entry entry;
+        var ending = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
         {
             var what = status == TransactionStatus.Committed ? "commit" : "abort";
@@ -123,6 +148,7 @@ internal sealed class StreamTransactions(ServerContext server)
             }
 
             End(entry, status);
+            _endings.Add(ending.Task);
         }
 
         try
@@ -138,6 +164,15 @@ internal sealed class StreamTransactions(ServerContext server)
 
             await entry.Transaction.AbortAsync();
             throw;
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _endings.Remove(ending.Task);
+            }
+
+            ending.SetResult();
         }
     }
 

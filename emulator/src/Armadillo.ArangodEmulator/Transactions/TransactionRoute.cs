@@ -78,7 +78,7 @@ internal sealed class TransactionRoute(ServerContext server) : DataRoute(server)
 
         var id = await Server.NextOwnIdAsync(request.Aborted);
         var transaction = await Server.BeginTransactionAsync(id, request.Database, options, request.Aborted);
-        Server.Transactions.Add(id, request.Database, request.Identity, transaction);
+        await Server.Transactions.AddAsync(id, request.Database, request.Identity, transaction);
         return Result(201, id, TransactionStatus.Running);
     }
 

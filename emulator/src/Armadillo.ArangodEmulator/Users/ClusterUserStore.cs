@@ -10,8 +10,8 @@ using Armadillo.ArangodEmulator.Supervision;
 namespace Armadillo.ArangodEmulator.Users;
 
 /// <summary>
-/// The users of a cluster, as a coordinator knows them: documents of _users, read again when the agency's Sync/UserVersion says
-/// that somebody has changed one.
+/// The users of a cluster, as a coordinator knows them: documents of _users. As in arangod, it reads them again after its own changes,
+/// on request, and when its heartbeat finds a new Sync/UserVersion in the agency.
 /// </summary>
 internal sealed class ClusterUserStore(string dataDirectory, RootUser root, TimeProvider time) : UserStore(dataDirectory, root, time)
 {
@@ -19,39 +19,65 @@ internal sealed class ClusterUserStore(string dataDirectory, RootUser root, Time
 
     private static readonly TimeSpan _readLimit = TimeSpan.FromSeconds(2);
 
+    private readonly Lock _versions = new();
     private ServerContext? _server;
+    private long _noticed;
     private long _read = -1;
 
     private ClusterMember? Cluster => _server?.Cluster;
 
     public void Attach(ServerContext server) => _server = server;
 
-    public override async ValueTask RefreshAsync(CancellationToken cancellationToken)
+    public override void NoticeVersion()
     {
-        if (Cluster is not { } cluster || cluster.Plan.Find(Database.System, UserDocument.Collection) is null)
+        lock (_versions)
         {
-            return;
-        }
-
-        var version = (cluster.Cache.Now.Tree.At(VersionPath) as NumberValue)?.Integer ?? 0;
-        if (version == Interlocked.Read(ref _read))
-        {
-            return;
-        }
-
-        using var limit = new CancellationTokenSource(_readLimit, _server!.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        try
-        {
-            var documents = await _server.Collections.FindAsync(Database.System, UserDocument.Collection, both.Token);
-            Show((await documents.AllAsync(both.Token)).Select(UserDocument.Read));
-            Interlocked.Exchange(ref _read, version);
-        }
-        catch (Exception e) when (e is DataError or AgencyUnreachableException or OperationCanceledException)
-        {
-            // Nobody leads the shard at the moment: those who were known stay known.
+            _noticed = (Cluster?.Cache.Now.Tree.At(VersionPath) as NumberValue)?.Integer ?? 0;
         }
     }
+
+    public override async ValueTask RefreshAsync(CancellationToken cancellationToken)
+    {
+        long version;
+        lock (_versions)
+        {
+            version = _noticed;
+            if (version == _read)
+            {
+                return;
+            }
+        }
+
+        if (await TryReadAllAsync(cancellationToken) is not { } users)
+        {
+            return;
+        }
+
+        lock (_versions)
+        {
+            // A request that began later may have finished first.
+            if (version == _noticed || version > _read)
+            {
+                Show(users);
+                _read = version;
+            }
+        }
+    }
+
+    public override async Task ReloadAsync(CancellationToken cancellationToken)
+    {
+        var cluster = Cluster ?? throw new DataError(503, 503, "service unavailable due to startup");
+        if (await cluster.CommitAsync(new Change().Increment(VersionPath), cancellationToken) is { } index)
+        {
+            await cluster.Cache.SeenAsync(index, cancellationToken);
+        }
+
+        NoticeVersion();
+        await RefreshAsync(cancellationToken);
+    }
+
+    public override async Task<IReadOnlyCollection<User>> ListStoredAsync(CancellationToken cancellationToken) =>
+        await TryReadAllAsync(cancellationToken) ?? All;
 
     /// <summary>Other coordinators change users, too: whoever was faster is read again.</summary>
     public override async Task<User> ChangeAsync(string name, Func<User?, User> change, CancellationToken cancellationToken)
@@ -89,16 +115,31 @@ internal sealed class ClusterUserStore(string dataDirectory, RootUser root, Time
         return outcome.Error is { Number: 1202 } ? null : outcome.Get();
     }
 
-    private async Task WriteAsync(DocumentCommand command, CancellationToken cancellationToken)
+    /// <returns>Null while nobody leads the shard. Those who were known then stay known.</returns>
+    private async Task<IReadOnlyCollection<User>?> TryReadAllAsync(CancellationToken cancellationToken)
     {
-        var cluster = Cluster ?? throw new DataError(503, 503, "service unavailable due to startup");
-        var documents = await _server!.Collections.FindAsync(Database.System, UserDocument.Collection, cancellationToken);
-        (await documents.ApplyAsync(command, cancellationToken))[0].Get();
-        if (await cluster.CommitAsync(new Change().Increment(VersionPath), cancellationToken) is { } index)
+        if (Cluster?.Plan.Find(Database.System, UserDocument.Collection) is null)
         {
-            await cluster.Cache.SeenAsync(index, cancellationToken);
+            return null;
         }
 
-        await RefreshAsync(cancellationToken);
+        using var limit = new CancellationTokenSource(_readLimit, _server!.Time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            var documents = await _server.Collections.FindAsync(Database.System, UserDocument.Collection, both.Token);
+            return [.. (await documents.AllAsync(both.Token)).Select(UserDocument.Read)];
+        }
+        catch (Exception e) when (e is DataError or AgencyUnreachableException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private async Task WriteAsync(DocumentCommand command, CancellationToken cancellationToken)
+    {
+        var documents = await _server!.Collections.FindAsync(Database.System, UserDocument.Collection, cancellationToken);
+        (await documents.ApplyAsync(command, cancellationToken))[0].Get();
+        await ReloadAsync(cancellationToken);
     }
 }

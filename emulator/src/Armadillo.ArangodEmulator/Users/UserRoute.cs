@@ -30,7 +30,7 @@ internal sealed class UserRoute(ServerContext server) : DataRoute(server)
 
         return (request.Method, request.Suffixes) switch
         {
-            ("GET", []) => Reply.Ok(new JsonObject { ["result"] = new JsonArray([.. Users.All.Select(static u => (JsonNode)u.ToAnswer())]) }),
+            ("GET", []) => Listed(await Users.ListStoredAsync(request.Aborted)),
             ("POST", []) => await CreateAsync(request, BodyObject(body)),
             ("GET", [var user]) => Shown(Users.Get(user), 200),
             ("PUT", [var user]) => await ChangeAsync(request, Users.Get(user), BodyObject(body), replace: true),
@@ -45,6 +45,9 @@ internal sealed class UserRoute(ServerContext server) : DataRoute(server)
             _ => throw NotHere(request),
         };
     }
+
+    private static Reply Listed(IEnumerable<User> users) =>
+        Reply.Ok(new JsonObject { ["result"] = new JsonArray([.. users.Select(static u => (JsonNode)u.ToAnswer())]) });
 
     private static Reply Shown(User user, int status)
     {

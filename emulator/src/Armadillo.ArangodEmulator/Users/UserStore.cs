@@ -46,8 +46,19 @@ internal class UserStore(string dataDirectory, RootUser root, TimeProvider time)
             ? user
             : null;
 
-    /// <summary>Learns of changes that were made elsewhere.</summary>
+    /// <summary>Notices that users were changed elsewhere, so that the next <see cref="RefreshAsync"/> reads them.</summary>
+    public virtual void NoticeVersion()
+    {
+    }
+
+    /// <summary>Reads the changes that were noticed.</summary>
     public virtual ValueTask RefreshAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
+
+    /// <summary>Reads the users now, and tells other servers to read them too.</summary>
+    public virtual Task ReloadAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Returns the stored users, including those that were not noticed yet.</summary>
+    public virtual Task<IReadOnlyCollection<User>> ListStoredAsync(CancellationToken cancellationToken) => Task.FromResult(All);
 
     /// <summary>Changes one user, or makes one, and keeps what others change in the meantime.</summary>
     /// <param name="name">Name of the user.</param>

@@ -186,7 +186,7 @@ public sealed class ClusterWriteRuleTests(OneCluster cluster) : WriteRuleTests(c
     {
         await Db.FailsAsync(500, 1487, "POST collection {'name':'c','replicationFactor':9}");
         await Db.OkAsync("POST collection?enforceReplicationFactor=false&waitForSyncReplication=false {'name':'c','replicationFactor':9}");
-        AssertJson("false", (await Db.OkAsync("POST collection {'name':'smart','isSmart':true}"))["isSmart"]);
+        await Db.FailsAsync(501, 9, "POST collection {'name':'smart','isSmart':true}");
         await Db.FailsAsync(501, 9, "POST collection {'name':'d','schema':{'rule':{'patternProperties':{'.*':{}}}}}");
     }
 }

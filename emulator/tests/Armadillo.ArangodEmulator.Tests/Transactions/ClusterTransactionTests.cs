@@ -80,6 +80,39 @@ public sealed class ClusterTransactionTests : IAsyncLifetime
         Assert.Equal("[0,2,3,4]", await NumbersAsync(null));
     }
 
+    [Fact]
+    public async Task A_coordinator_that_stops_or_is_restarted_after_a_kill_holds_no_locks()
+    {
+        await _cluster.StartCoordinator("second").WaitUntilReadyAsync();
+        await LockAsync();
+        _cluster["coordinator"].Signal(Signals.Terminate);
+        Assert.Equal(0, await _cluster["coordinator"].WaitForExitAsync());
+        Assert.Equal(202, (await UpdateAsync()).Status);
+
+        await _cluster.RestartAsync("coordinator");
+        await LockAsync();
+        await _cluster["coordinator"].KillAsync();
+
+        // As in arangod, the list waits for a killed coordinator, unless it is only the local one.
+        var listing = _cluster.GetAsync("second", Root);
+        Assert.Equal(200, (await _cluster.GetAsync("second", $"{Root}?local=true")).Status);
+        Assert.Equal((409, 1200L), Error(await UpdateAsync()));
+        Assert.False(listing.IsCompleted);
+
+        await _cluster.RestartAsync("coordinator");
+        Assert.Equal(202, (await UpdateAsync()).Status);
+        Assert.Empty((await listing).Body!["transactions"]!.AsArray());
+        Assert.Equal("[1,3,7]", await NumbersAsync(null));
+
+        async Task LockAsync()
+        {
+            var id = await BeginAsync("""{"collections":{"write":"products"}}""");
+            Assert.Equal(202, (await InAsync(id, HttpMethod.Patch, Documents, """[{"_key":"a","n":0},{"_key":"b","n":0}]""")).Status);
+        }
+
+        Task<Answer> UpdateAsync() => InAsync(null, HttpMethod.Patch, $"{Documents}/b", """{"n":7}""", "second");
+    }
+
     private async Task<(int Transactions, bool AllClear)> SoftShutdownAsync()
     {
         var progress = (await SendAsync(HttpMethod.Get, "/_admin/shutdown", null)).Body!;

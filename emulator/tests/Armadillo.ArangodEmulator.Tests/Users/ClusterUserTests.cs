@@ -48,10 +48,33 @@ public sealed class ClusterUserTests
         var answers = await Task.WhenAll(names.Select((n, i) => cluster.SendAsync(
             HttpMethod.Put, i % 2 == 0 ? "coordinator" : "second", $"/_api/user/eve/database/{n}", """{"grant":"ro"}""")));
         Assert.All(answers, static a => Assert.Equal(200, a.Status));
+        Assert.Equal(200, (await PostAsync(cluster, "/_admin/auth/reload", "")).Status);
         foreach (var name in names)
         {
             Assert.Equal("ro", (string?)(await cluster.GetAsync("coordinator", $"/_api/user/eve/database/{name}")).Body!["result"]);
         }
+    }
+
+    [Fact]
+    public async Task Until_its_heartbeat_a_coordinator_lists_a_dropped_database_and_needs_a_reload_for_a_new_user()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAllAsync();
+        await cluster.StartCoordinator("second", "--emulator.heartbeat-interval", "3600000").WaitUntilReadyAsync();
+        Assert.Equal(200, (await cluster.GetAsync("second", "/_api/user/root")).Status);
+
+        Assert.Equal(201, (await PostAsync(cluster, "/_api/database", """{"name":"shop","users":[{"username":"eve"}]}""")).Status);
+        Assert.Equal(200, (await cluster.GetAsync("second", "/_db/shop/_api/version")).Status);
+        Assert.Equal(401, (await LogInAsync()).Status);
+        Assert.Equal(200, (await cluster.SendAsync(HttpMethod.Post, "second", "/_admin/auth/reload", "")).Status);
+        Assert.Equal(200, (await LogInAsync()).Status);
+
+        Assert.Equal(200, (await cluster.SendAsync(HttpMethod.Delete, "coordinator", "/_api/database/shop", "")).Status);
+        await Requests.UntilAsync(() => cluster.GetAsync("second", "/_db/shop/_api/version"), static a => a.Status == 404);
+        Assert.Contains("shop", (await cluster.GetAsync("second", "/_api/database")).Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("shop", (await cluster.GetAsync("coordinator", "/_api/database")).Text, StringComparison.Ordinal);
+
+        Task<Answer> LogInAsync() => Requests.GetAsync(cluster.Port("second"), "/_db/shop/_api/version", Requests.Basic("eve", ""));
     }
 
     private static Task<Answer> PostAsync(TestCluster cluster, string path, string body) =>

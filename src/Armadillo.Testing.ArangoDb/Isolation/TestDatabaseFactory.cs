@@ -90,7 +90,6 @@ internal static class TestDatabaseFactory
         }
 
         await topology.TestUsers.AllowListingAsync(login, cancellationToken).ConfigureAwait(false);
-        await topology.TestUsers.ReloadAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task MigrateAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)

@@ -54,14 +54,17 @@ public sealed partial class ArangoServer
     private string AddDatabase(string path)
     {
         ArgumentNullException.ThrowIfNull(path);
-        var segments = path.Split('?')[0].Split('/', StringSplitOptions.RemoveEmptyEntries);
-        if (Role == ArangoRole.Agent || !DataRoutes.Contains(segments))
+        var withoutQuery = path.Split('?')[0];
+        var parsed = ApiPath.Parse(withoutQuery);
+        if (Role == ArangoRole.Agent || parsed.Database is not null || !DataRoutes.Contains(parsed.Route))
         {
             return path;
         }
 
         var database = _defaultDatabase.Resolve(null);
-        return database == DatabaseLogin.SystemDatabase ? path : $"/_db/{Uri.EscapeDataString(database)}/{path.TrimStart('/')}";
+        return database == DatabaseLogin.SystemDatabase
+            ? path
+            : $"{parsed.VersionPrefix}/_db/{Uri.EscapeDataString(database)}/{string.Join('/', parsed.Route)}{path[withoutQuery.Length..]}";
     }
 
     /// <summary>A test's requests pass the link only for its failure points. Otherwise they work during a fault of the link.</summary>

@@ -58,7 +58,7 @@ internal sealed class TestUsers(ArangoTopology topology)
     public Task ReloadAsync(CancellationToken cancellationToken) => Task.WhenAll(
         from server in topology.Servers
         where server is { Role: ArangoRole.Coordinator, State: InstanceState.Running } && server != DataRequests.FindServer(topology)
-        select server.SendOrThrowAsync(HttpMethod.Post, "/_admin/auth/reload", null, cancellationToken));
+        select server.SendOrThrowAsync(HttpMethod.Post, CoordinatorCatchUp.ReloadUsersPath, null, cancellationToken));
 
     /// <summary>Returns the collections of a database, without those of the system.</summary>
     public async Task<IReadOnlyList<string>> ListCollectionsAsync(string database, CancellationToken cancellationToken)

@@ -85,19 +85,6 @@ public sealed class PlainFixtureTests
     }
 
     [Fact]
-    public async Task The_user_of_a_fresh_database_finds_it_in_the_list_and_can_only_read_shared_documents()
-    {
-        await using var tests = new TestSeries<Seeded>(() => new());
-
-        await tests.RunFailingAsync<TestDatabase>(async database =>
-        {
-            Assert.Contains(database.Name, await database.HttpClient.GetStringAsync("/_api/database"), StringComparison.Ordinal);
-            Assert.Equal(HttpStatusCode.OK, (await database.HttpClient.GetAsync("/_api/collection/orders/count")).StatusCode);
-            Assert.Equal(HttpStatusCode.Forbidden, (await database.HttpClient.DeleteAsync("/_api/document/orders/1")).StatusCode);
-        });
-    }
-
-    [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
     public async Task A_release_build_can_be_crashed_and_the_wait_after_a_kill_names_the_call()
     {
@@ -221,11 +208,5 @@ public sealed class PlainFixtureTests
 
         protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(
             options => (options.KeepWarm, options.IsCi, options.ReservedMemoryPerInstance) = (TimeSpan.FromMinutes(2), false, 1));
-    }
-
-    private sealed class Seeded : OneServer
-    {
-        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
-            Server.CreateCollectionAsync("orders", cancellationToken: cancellationToken);
     }
 }

@@ -85,6 +85,11 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
                 $"The start of topology '{parts.Name}' was cancelled; {processStatus}.{artifacts}", cancellationToken);
         }
 
+        if (problems is [TestSkippedException skip])
+        {
+            return skip;
+        }
+
         // One crash ends the start; those of other servers in the same moment are no less a cause. A restarted server may have crashed
         // often, always alike.
         var reported = problems.OfType<InstanceCrashedException>().Select(problem => problem.Report.Instance);

@@ -260,7 +260,7 @@ public sealed class ResetTests
         await using var lab = new Lab();
         await using var existing = await lab.Starter.StartAsync(Lab.SingleServer with { Database = "theirs" });
         await existing.Server.CreateCollectionAsync("notes");
-        var before = await new DataDump(existing.Server, new([])).ReadAsync(CancellationToken.None);
+        var before = await new DataDump(existing.Server, new KeyCounters(existing), new([])).ReadAsync(CancellationToken.None);
         await using (var tests = new TestSeries<OnDeployment>(() => new(existing.Server.GetAddressWithLogin())))
         {
             for (var round = 0; round < 2; round++)
@@ -288,7 +288,7 @@ public sealed class ResetTests
             }
         }
 
-        Assert.Equal(before, await new DataDump(existing.Server, new([])).ReadAsync(CancellationToken.None));
+        Assert.Equal(before, await new DataDump(existing.Server, new KeyCounters(existing), new([])).ReadAsync(CancellationToken.None));
     }
 
     private static async Task EditOrdersAsync(ArangoTopology arango)

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Http;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Http;
 
@@ -20,10 +19,6 @@ internal sealed record ArangoHttpClientFactory(bool Http2, bool UnixSockets)
         Path.Combine(directories.Root, "arangod.sock") is var path && Encoding.UTF8.GetByteCount(path) <= MaxSocketPathLength
             ? path
             : throw new SpecException("ArangoDB", [$"UnixSockets: the path '{path}' has more than {MaxSocketPathLength} bytes. Choose a shorter directory with the option RootDirectory."]);
-
-    /// <summary>Returns the factory for a test's database, whose requests a link must be able to disturb and to read.</summary>
-    public ArangoHttpClientFactory ThroughLinkOf(Instance server) =>
-        this with { Http2 = Http2 && !server.HasObservedLink(), UnixSockets = UnixSockets && server.ClientEndpoint == server.Endpoint };
 
     /// <summary>Creates a client for the library's own work on some servers.</summary>
     public HttpClient CreateClient(IReadOnlyList<IInstanceInfo> servers) =>

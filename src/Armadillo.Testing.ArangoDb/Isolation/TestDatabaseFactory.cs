@@ -52,9 +52,13 @@ internal static class TestDatabaseFactory
     public static async Task DeleteAsync(ArangoTopology topology, TestDatabase database)
     {
         database.Close();
+        topology.DatabaseNames.AddTestDatabase(database.Name);
         var path = $"/_api/database/{Uri.EscapeDataString(database.Name)}";
         await DataRequests.DeleteAsync(topology, path, CancellationToken.None).ConfigureAwait(false);
-        await DataRequests.DeleteAsync(topology, $"/_api/user/{database.User}", CancellationToken.None).ConfigureAwait(false);
+        foreach (var user in database.FurtherUsers.Append(database.User))
+        {
+            await topology.TestUsers.DeleteAsync(user, CancellationToken.None).ConfigureAwait(false);
+        }
     }
 
     private static async Task CreateEmptyAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
@@ -77,22 +81,15 @@ internal static class TestDatabaseFactory
         }
     }
 
-    /// <summary>
-    /// Drivers ask <c>_system</c> whether a database exists. The level on <c>_system</c> applies to every database without a grant of its
-    /// own, and what others keep on a deployment is not ours to show.
-    /// </summary>
     private static async Task AllowListingDatabasesAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
     {
-        if (!topology.Spec.AllowListingDatabases || topology.IsDeployment || !login.IsRequired)
+        // What others keep on a deployment is not ours to show.
+        if (topology.IsDeployment || !login.IsRequired)
         {
             return;
         }
 
-        var path = $"/_api/user/{login.User}/database/{DatabaseLogin.SystemDatabase}";
-        await DataRequests.ChangeAsync(topology, HttpMethod.Put, path, new JsonObject { ["grant"] = "ro" }, cancellationToken)
-            .ConfigureAwait(false);
-        await WaitForCoordinatorsAsync(topology, login with { Database = DatabaseLogin.SystemDatabase }, cancellationToken)
-            .ConfigureAwait(false);
+        await topology.TestUsers.AllowListingAsync(login, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task MigrateAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
@@ -132,20 +129,22 @@ internal static class TestDatabaseFactory
         }
     }
 
-    private static Task WaitForCoordinatorsAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
+    private static async Task WaitForCoordinatorsAsync(ArangoTopology topology, DatabaseLogin login, CancellationToken cancellationToken)
     {
         var coordinators = topology.Servers.Where(server => server is { Role: ArangoRole.Coordinator, State: InstanceState.Running })
             .Select(server => server.Instance).ToList();
         if (coordinators.Count < 2)
         {
-            return Task.CompletedTask;
+            return;
         }
 
+        await CoordinatorCatchUp.ReloadUsersAsync(login, topology.Token, coordinators.Skip(1), topology.Spec.Clients, cancellationToken)
+            .ConfigureAwait(false);
         var condition = Condition.When($"every coordinator knows the database {login.Database}", async (_, token) =>
         {
             var lag = await CoordinatorCatchUp.FindLagAsync(login, coordinators, topology.Spec.Clients, token).ConfigureAwait(false);
             return (lag is null, lag ?? "yes");
         });
-        return topology.Topology.WaitAsync(condition, KnownTimeout, cancellationToken);
+        await topology.Topology.WaitAsync(condition, KnownTimeout, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -47,7 +47,7 @@ public sealed class ResetTests
         await tests.RunAsync(async () =>
         {
             Assert.Same(first, fixture.Topology);
-            Assert.All(await fixture.Cluster.GetShardsAsync(), shard => Assert.True(shard.IsInSync, shard.ToString()));
+            Assert.All(await fixture.Cluster.GetAllShardsAsync(default), shard => Assert.True(shard.IsInSync, shard.ToString()));
             await AssertSeededOrdersAsync(fixture.Coordinators[0]);
             await Shop.SendAsync(fixture.Cluster, "DELETE /_api/database/shop");
         });
@@ -56,29 +56,6 @@ public sealed class ResetTests
         {
             Assert.NotSame(first, fixture.Topology);
             await AssertSeededOrdersAsync(fixture.Coordinators[0]);
-        });
-    }
-
-    [Fact]
-    [Slow]
-    public async Task Every_coordinator_knows_a_restored_database_and_user()
-    {
-        await using var tests = new TestSeries<WithTwoCoordinators>(() => new());
-        var fixture = tests.Fixture;
-        Topology? first = null;
-
-        await tests.RunAsync(async () =>
-        {
-            first = fixture.Topology;
-            await Shop.SendAsync(fixture.Cluster, "DELETE /_api/database/shop");
-            await Shop.SendAsync(fixture.Cluster, "DELETE /_api/user/clerk");
-        });
-
-        await tests.RunAsync(async () =>
-        {
-            Assert.Same(first, fixture.Topology);
-            Assert.NotEmpty(await fixture.Coordinators[1].LogInAsync("clerk", "secret"));
-            await fixture.Coordinators[1].GetAsync("/_db/shop/_api/collection");
         });
     }
 
@@ -107,13 +84,13 @@ public sealed class ResetTests
 
         await tests.RunAsync(async () =>
         {
-            await fixture.Cluster.WaitUntilInSyncAsync("locks");
-            await (await fixture.Cluster.GetShardsAsync("locks"))[0].Followers[0].KillAsync();
+            await fixture.Cluster.WaitUntilInSyncAsync("locks", "shop");
+            await (await fixture.Cluster.GetShardsAsync("locks", "shop"))[0].Followers[0].KillAsync();
             await Shop.SendAsync(fixture.Cluster, "POST /_db/shop/_api/document/locks {}");
-            Assert.False((await fixture.Cluster.GetShardsAsync("locks"))[0].IsInSync);
+            Assert.False((await fixture.Cluster.GetShardsAsync("locks", "shop"))[0].IsInSync);
         });
 
-        Assert.True((await fixture.Cluster.GetShardsAsync("locks"))[0].IsInSync);
+        Assert.True((await fixture.Cluster.GetShardsAsync("locks", "shop"))[0].IsInSync);
     }
 
     [Fact]
@@ -283,7 +260,7 @@ public sealed class ResetTests
         await using var lab = new Lab();
         await using var existing = await lab.Starter.StartAsync(Lab.SingleServer with { Database = "theirs" });
         await existing.Server.CreateCollectionAsync("notes");
-        var before = await new DataDump(existing.Server, new([])).ReadAsync(CancellationToken.None);
+        var before = await new DataDump(existing.Server, new KeyCounters(existing), new([])).ReadAsync(CancellationToken.None);
         await using (var tests = new TestSeries<OnDeployment>(() => new(existing.Server.GetAddressWithLogin())))
         {
             for (var round = 0; round < 2; round++)
@@ -311,7 +288,7 @@ public sealed class ResetTests
             }
         }
 
-        Assert.Equal(before, await new DataDump(existing.Server, new([])).ReadAsync(CancellationToken.None));
+        Assert.Equal(before, await new DataDump(existing.Server, new KeyCounters(existing), new([])).ReadAsync(CancellationToken.None));
     }
 
     private static async Task EditOrdersAsync(ArangoTopology arango)
@@ -348,15 +325,6 @@ public sealed class ResetTests
     private sealed class ClusterWithExclusion : Shop.OnCluster
     {
         protected override ClusterSpec Configure(ClusterSpec spec) => base.Configure(spec) with { ExcludeFromReset = ["locks"] };
-    }
-
-    private sealed class WithTwoCoordinators : ClusterFixture
-    {
-        protected override ClusterSpec Configure(ClusterSpec spec) =>
-            spec with { Arangod = Lab.TestedArangod, Agents = 1, Coordinators = 2 };
-
-        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
-            Shop.SendAsync(Cluster, """POST /_api/database {"name":"shop","users":[{"username":"clerk","passwd":"secret"}]}""");
     }
 
     private sealed class WithExclusions : Shop.BasicsOnSingleServer

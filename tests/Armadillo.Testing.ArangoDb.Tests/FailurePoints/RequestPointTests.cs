@@ -43,6 +43,27 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
     });
 
     [Fact]
+    public Task The_request_for_a_token_is_the_login_and_belongs_to_no_database() => servers.Tests.RunAsync(async () =>
+    {
+        var fixture = servers.Tests.Fixture;
+        await fixture.FailurePoints.SetAsync(Requests.Login, ArangoErrors.Unavailable.Once());
+
+        await Database.QueryAsync("RETURN 1");
+        await Assert.ThrowsAsync<ArangoRequestException>(() => fixture.Server.LogInAsync(Database.User, Database.Password));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Database.FailurePoints.SetAsync(Requests.Login, ArangoErrors.Unavailable));
+    });
+
+    [Fact]
+    public Task A_point_selects_a_path_that_begins_with_the_version_of_the_API() => servers.Tests.RunAsync(async () =>
+    {
+        var point = await Database.FailurePoints.SetAsync(Requests.Http("POST", "/_api/cursor"), ArangoErrors.Unavailable);
+
+        using var response = await Database.HttpClient.PostAsync($"/_arango/v0/_db/{Database.Name}/_api/cursor", new StringContent("{}"));
+
+        Assert.Equal(1, await point.CountHitsAsync());
+    });
+
+    [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
     public Task A_lock_timeout_is_like_the_real_one() => servers.Tests.RunAsync(async () =>
     {

@@ -9,6 +9,9 @@ namespace Armadillo.ArangodEmulator.PlanExecution;
 /// <summary>Gives this server the part in a shard that the plan has for it: leader, resigned leader or follower.</summary>
 internal sealed class ShardDuties(ServerContext server, ClusterMember cluster)
 {
+    /// <summary>An abandoned transaction must not hold up a move for its whole idle timeout.</summary>
+    private static readonly TimeSpan _writersLimit = TimeSpan.FromSeconds(3);
+
     private ReplicationService Replication => server.Replication;
 
     /// <summary>False when something has to be tried again.</summary>
@@ -69,6 +72,11 @@ internal sealed class ShardDuties(ServerContext server, ClusterMember cluster)
             return true;
         }
 
+        if (shard.State.Duty == ShardDuty.Leader)
+        {
+            await WaitForWritersAsync(shard, cancellationToken);
+        }
+
         await shard.Turn.WaitAsync(cancellationToken);
         try
         {
@@ -88,6 +96,19 @@ internal sealed class ShardDuties(ServerContext server, ClusterMember cluster)
         {
             shard.Turn.Release();
         }
+    }
+
+    /// <summary>As <c>ResignShardLeadership::first</c>. A transaction that lost this shard could still commit on its others.</summary>
+    private async Task WaitForWritersAsync(Shard shard, CancellationToken cancellationToken)
+    {
+        long collection;
+        lock (server.Data.Gate)
+        {
+            collection = server.Data.Get(shard.Database).Get(shard.Name).Id;
+        }
+
+        await server.Data.Locks.QuietAsync(collection, cancellationToken).WaitAsync(_writersLimit, server.Time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task<bool> FollowAsync(

@@ -118,7 +118,8 @@ internal sealed class ShardClient(ClusterMember cluster, PlannedCollection colle
         {
             var view = cluster.Cache.Now;
             var planned = cluster.Plan.Shard(collection.Database, collection.Id, shard.Name) ?? throw DataError.NoCollection();
-            var (answer, error) = planned.Shard.LeaderResigns || DbServers.Endpoint(view.Tree, planned.Shard.Leader) is not { } endpoint
+            var isClosed = planned.Shard.LeaderResigns && !ContinuesTransaction(shard, method, path);
+            var (answer, error) = isClosed || DbServers.Endpoint(view.Tree, planned.Shard.Leader) is not { } endpoint
                 ? (null, DataError.NoBackend())
                 : await TryAsync(planned.Shard, endpoint, method, path, body, reads, cancellationToken);
             if (answer is not null)
@@ -173,6 +174,10 @@ internal sealed class ShardClient(ClusterMember cluster, PlannedCollection colle
         // Nothing was done: it does not lead, does not have the shard yet or any more, or is just starting or stopping.
         return number is 1496 or 1491 or 1495 or 1203 or 1228 or 503 or 30 ? (null, Unavailable(error)) : throw error;
     }
+
+    /// <summary>A leader that resigns waits for the transactions that have begun, so their requests still go to it.</summary>
+    private bool ContinuesTransaction(PlannedShard shard, HttpMethod method, string path) =>
+        transaction is not null && !(method == HttpMethod.Post && path == OfTransaction(shard));
 
     private bool HasFailedOver(PlannedShard planned) =>
         !LeadsStill(planned) && !DbServers.Available(cluster.Cache.Now.Tree).Contains(planned.Leader);

@@ -35,6 +35,23 @@ public sealed class LeadershipChangeTests
     }
 
     [Fact]
+    public async Task A_leader_that_is_to_resign_lets_an_open_transaction_commit()
+    {
+        await using var cluster = await StartAsync("""{"name":"products","replicationFactor":2}""");
+        var shard = await ShardAsync(cluster);
+        Assert.Equal(202, (await SendAsync(cluster, HttpMethod.Post, """{"_key":"a","n":0}""")).Status);
+        const string Options = """{"collections":{"write":"products"}}""";
+        var begun = await cluster.SendAsync(HttpMethod.Post, "coordinator", "/_api/transaction/begin", Options);
+        var id = (string)begun.Body!["result"]!["id"]!;
+        Assert.Equal(202, (await ChangeAsync(cluster, 1, id)).Status);
+
+        await PlanAsync(cluster, shard, [$"_{shard.Servers[0]}", shard.Servers[1]]);
+
+        Assert.Equal(200, (await cluster.SendAsync(HttpMethod.Put, "coordinator", $"/_api/transaction/{id}", "")).Status);
+        await Eventually.Async(async () => (await InSyncAsync(cluster, shard))[0] == $"_{shard.Servers[0]}");
+    }
+
+    [Fact]
     public async Task A_leader_that_comes_back_to_resign_names_those_who_have_everything()
     {
         await using var cluster = await StartAsync("""{"name":"products","replicationFactor":3}""");

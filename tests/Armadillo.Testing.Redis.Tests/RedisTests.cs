@@ -41,7 +41,7 @@ public sealed class RedisPasswordTests(RedisServer server) : IClassFixture<Redis
 
         Assert.True(await client.GetDatabase().StringSetAsync("key", "value"));
         Assert.Equal("value", await server.ExecuteAsync("GET", "key"));
-        Assert.StartsWith("redis://:top%3Dsecret@", server.Instance.Access["url"]);
+        Assert.StartsWith("redis://default:top%3Dsecret@", server.Instance.Access["url"]);
     }
 
     public sealed class ProtectedCache : TopologyFixture<RedisSpec>

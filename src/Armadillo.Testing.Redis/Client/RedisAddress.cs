@@ -45,7 +45,9 @@ internal sealed class RedisAddress(Uri endpoint, string? user, string? password,
             values["password"] = password;
         }
 
-        var userInfo = values.Count == 0 ? "" : $"{Uri.EscapeDataString(user ?? "")}:{Uri.EscapeDataString(password ?? "")}@";
+        // redis-cli would send an empty name as that of a user.
+        var name = user ?? ConnectedClient.DefaultUser;
+        var userInfo = values.Count == 0 ? "" : $"{Uri.EscapeDataString(name)}:{Uri.EscapeDataString(password ?? "")}@";
         var login = values.Select(value => $"{value.Key}={value.Value}");
         string[] parts = [endpoint.Authority, $"defaultDatabase={number}", "allowAdmin=true", .. options, .. login];
         values["connectionString"] = string.Join(',', parts);

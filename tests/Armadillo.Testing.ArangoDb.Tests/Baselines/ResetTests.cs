@@ -114,7 +114,10 @@ public sealed class ResetTests
         async Task<List<string>> ListRequestsAsync()
         {
             var response = await fixture.Server.GetAsync("/_admin/server/api-calls");
-            return [.. response["result"]!["calls"]!.AsArray().Select(call => $"{call!["path"]}")];
+            var paths = response["result"]!["calls"]!.AsArray().Select(call => $"{call!["path"]}");
+
+            // The health checks come from a timer.
+            return [.. paths.Where(path => path is not ("/_api/version" or "/_admin/server/role"))];
         }
     }
 

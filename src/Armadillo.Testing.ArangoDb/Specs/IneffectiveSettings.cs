@@ -39,7 +39,7 @@ internal static class IneffectiveSettings
         if (spec.UnixSockets && server.ClientEndpoint != server.Endpoint)
         {
             yield return $"{nameof(spec.UnixSockets)} has no effect on a link, because link faults and failure points need TCP. "
-                + "Remove the setting, or use a fixture without links.";
+                + "Remove the setting, or IFaults from the constructor and the attributes that add links.";
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class ApplicationSettings
 
     public string EnvironmentName { get; }
 
-    /// <summary>The content of its settings files and user secrets; empty when one is invalid, which the application reports better.</summary>
+    /// <summary>Its settings files and user secrets; empty when one is invalid, which the application reports better.</summary>
     public IConfigurationRoot Configuration { get; }
 
     /// <summary>Adds the variables for the environment that are missing, so that web applications and workers get the same one.</summary>

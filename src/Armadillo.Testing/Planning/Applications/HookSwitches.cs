@@ -10,7 +10,8 @@ internal sealed class HookSwitches
 {
     private const string FileName = "armadillo-startup-hook.runtimeconfig.json";
 
-    private static readonly string[] _names = ["System.StartupHookProvider.IsSupported", "System.Diagnostics.Tracing.EventSource.IsSupported"];
+    private static readonly string[] _names =
+        ["System.StartupHookProvider.IsSupported", "System.Diagnostics.Tracing.EventSource.IsSupported"];
 
     private readonly string _json;
 

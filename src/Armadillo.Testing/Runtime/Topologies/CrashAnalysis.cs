@@ -57,7 +57,7 @@ internal static class CrashAnalysis
         var wantsStacks = !isExpected && parts.Services.CrashOptions.StackTimeout > TimeSpan.Zero && causes is not [.., { Kind: FailureMessage.DotnetException }];
         var (core, stacks) = await ReadStacksAsync(parts, instance, exit, exit.Time - uptime - LaunchMargin, wantsStacks).ConfigureAwait(false);
         var injectedCrash = instance.Parts.Run?.InjectedCrash is { } cause ? secrets.Apply(cause) : null;
-        var requestedCrash = exit.Signal is { } signal && signal == instance.Parts.Run?.SentSignal ? "sent at the request of the test" : null;
+        var wasSignalSent = exit.Signal is { } signal && signal == instance.Parts.Run?.SentSignal;
         var isInUnlimitedContainer = spec.Container is { MemoryBytes: null };
         return new CrashReport
         {
@@ -70,8 +70,7 @@ internal static class CrashAnalysis
             Exit = exit,
             Meaning = injectedCrash ?? await meaning.ConfigureAwait(false)
                 ?? await DescribeBackgroundProcessAsync(instance, exit).ConfigureAwait(false)
-                ?? requestedCrash
-                ?? CrashHints.Explain(exit, causes, isInUnlimitedContainer),
+                ?? (wasSignalSent ? "sent at the request of the test" : CrashHints.Explain(exit, causes, isInUnlimitedContainer)),
             IsInUnlimitedContainer = isInUnlimitedContainer,
             WasInjected = injectedCrash is not null,
             Uptime = uptime,

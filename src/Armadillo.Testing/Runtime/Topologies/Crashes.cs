@@ -54,7 +54,8 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
     }
 
     /// <summary>The instances whose crash the running test has expected in vain so far.</summary>
-    public IEnumerable<Instance> Missing => _expectationsOfTest.Where(crash => !crash.IsSatisfied).Select(crash => crash.Instance).Distinct();
+    public IEnumerable<Instance> Missing =>
+        _expectationsOfTest.Where(crash => !crash.IsSatisfied).Select(crash => crash.Instance).Distinct();
 
     /// <summary>Cancelled by the next crash that is neither expected nor handled by the restart policy.</summary>
     public CancellationToken CrashToken => _source.Token;

@@ -49,7 +49,7 @@ internal sealed class ProcessRules(FixtureGuard fixture, TopologySpec spec)
         return [.. allowed.Select(address => new ProcessRule(address)), .. refused, .. defaults];
     }
 
-    /// <summary>The process must reach an existing server, and a socket does not show the database. So the value itself is refused.</summary>
+    /// <summary>The process must reach an existing server, and a socket does not show the database. So the value is refused.</summary>
     private void ThrowIfOtherDatabaseIsConfigured(InstanceSpec application, PlanContext plan)
     {
         var arguments = string.Join(' ', application.Arguments(plan));

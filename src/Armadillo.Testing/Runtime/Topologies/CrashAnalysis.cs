@@ -57,7 +57,7 @@ internal static class CrashAnalysis
         var wantsStacks = !isExpected && parts.Services.CrashOptions.StackTimeout > TimeSpan.Zero && causes is not [.., { Kind: FailureMessage.DotnetException }];
         var (core, stacks) = await ReadStacksAsync(parts, instance, exit, exit.Time - uptime - LaunchMargin, wantsStacks).ConfigureAwait(false);
         var injectedCrash = instance.Parts.Run?.InjectedCrash is { } cause ? secrets.Apply(cause) : null;
-        var wasSignalSent = exit.Signal is { } signal && signal == instance.Parts.Run?.SentSignal;
+        var wasSignalSent = isExpected && exit.Signal is { } signal && signal == instance.Parts.Run?.SentSignal;
         var isInUnlimitedContainer = spec.Container is { MemoryBytes: null };
         return new CrashReport
         {

@@ -8,7 +8,9 @@ using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Tests.Baselines;
 using Armadillo.Testing.Topologies;
 using Armadillo.Testing.WebProgram;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.UserSecrets;
+using Microsoft.Extensions.Hosting;
 
 [assembly: UserSecretsId("armadillo-testing-kits-tests")]
 
@@ -134,20 +136,53 @@ public sealed class ForeignServerGuardTests : IDisposable
         Assert.False(_development.Pending());
     }
 
-    [Theory]
-    [InlineData("till://localhost:7/development", true)]
-    [InlineData("Host=127.0.0.1;Database=development;Port=7", true)]
-    [InlineData("till://localhost/development", true)]
-    [InlineData("till://localhost:7/of_run", false)]
-    [InlineData("till://localhost:7", false)]
-    [InlineData("till://localhost:8/development", false)]
-    public void A_value_may_name_only_the_database_of_the_run_on_an_existing_server(string value, bool isRefused)
+    [Fact]
+    public async Task The_process_of_an_application_reaches_an_existing_server_only_through_a_link()
     {
-        var address = new Uri("till://localhost:7");
-        var server = InstanceSpec.ForExternal("till", "till", address) with { CreateProtocol = () => new TillProtocol(7) };
-        var access = new Dictionary<string, string> { ["database"] = "of_run" };
+        var protocol = new TillProtocol(defaultPort: 7);
+        var server = InstanceSpec.ForExternal("existing", "till", new Uri($"till://127.0.0.1:{Port}"));
+        var existing = new Existing(server with { CreateProtocol = () => protocol });
+        await using var till = new Till(existing, new ApplicationSpec<Settings>("web"));
 
-        Assert.Equal(isRefused, new AddressValue(value).NamesOtherDatabase(server, access));
+        await till.StartAsync();
+
+        var link = new HostAndPort("127.0.0.1", till["existing"].PeerEndpoint!.Port);
+        Assert.DoesNotContain(ReadRules(till), rule => rule.IsRefusal && rule.Matches(link));
+        var direct = ReadRules(till).First(rule => rule.Matches(new HostAndPort("127.0.0.1", Port)));
+        Assert.Contains("Give web \"{existing:connectionString}\"", direct.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Any", "till://localhost:1234", true)]
+    [InlineData("ConnectionStrings:Till", "localhost:1234", true)]
+    [InlineData("Till:Host", "localhost", true)]
+    [InlineData("Cache:Configuration", "localhost:1234", true)]
+    [InlineData("Cache:CdnHost", "localhost:1234", false)]
+    [InlineData("Till:AdminUrl", "http://localhost:1234", false)]
+    [InlineData("Any", "localhost:1234", false)]
+    public void A_setting_belongs_to_a_product_by_its_value_or_its_key(string key, string value, bool belongs)
+    {
+        var servers = new Dictionary<string, ServerAddressing> { ["cache"] = new TillProtocol(defaultPort: 7).Addressing };
+
+        var found = Assert.Single(ConfiguredAddress.List([new(key, value, false), new("Till:Port", "1234", false)], servers));
+
+        Assert.Equal((new HostAndPort("localhost", 1234), belongs), (found.Address, found.Product is not null));
+    }
+
+    [Fact]
+    public async Task An_address_in_the_settings_file_of_any_application_in_the_process_is_refused()
+    {
+        await using var tests = new TestSeries<Till>(() => CreateTill(defaultPort: 7));
+
+        await RunRefusedAsync(tests, async () =>
+        {
+            var file = Path.Combine(tests.Fixture["web"].Directories.Temporary, "settings.json");
+            await File.WriteAllTextAsync(file, $$"""{ "Reports": "till://localhost:{{Port}}" }""");
+            using var host = new HostBuilder().ConfigureAppConfiguration(configuration => configuration.AddJsonFile(file)).Build();
+            await ConnectAsync();
+        });
+
+        Assert.False(_development.Pending());
     }
 
     [Fact]
@@ -221,7 +256,7 @@ public sealed class ForeignServerGuardTests : IDisposable
     [Fact]
     public async Task The_process_of_an_application_ends_before_it_connects_and_knows_its_configured_addresses()
     {
-        await using var till = CreateTill();
+        await using var till = CreateTill(Port);
         await till.StartAsync();
         var configured = ReadRules(till).First(rule => rule.Matches(new HostAndPort("127.0.0.1", 1)));
         Assert.Contains("set Environment[\"Reports__Till\"] of web", configured.Message, StringComparison.Ordinal);
@@ -255,17 +290,17 @@ public sealed class ForeignServerGuardTests : IDisposable
     }
 
     private TestSeries<Till> Run(params string[] allowed) =>
-        new(() => CreateTill(allowed), new AssemblyRun(static _ => { }) { Warn = _console.Enqueue });
+        new(() => CreateTill(Port, allowed), new AssemblyRun(static _ => { }) { Warn = _console.Enqueue });
 
-    private Till CreateTill(params string[] allowed)
+    private static Till CreateTill(int defaultPort, params string[] allowed)
     {
-        var protocol = new TillProtocol(Port);
+        var protocol = new TillProtocol(defaultPort);
         var till = new Till(new ApplicationSpec<Settings>("web") { Adjust = web => web with { CreateProtocol = () => protocol } });
         Array.ForEach(allowed, till.AllowForeignServer);
         return till;
     }
 
-    private sealed class Till(ITopologySpec server) : SystemFixture(server);
+    private sealed class Till(params ITopologySpec[] servers) : SystemFixture(servers);
 
     private sealed record Existing(InstanceSpec Server) : ITopologySpec
     {

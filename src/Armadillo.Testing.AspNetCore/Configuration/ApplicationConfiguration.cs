@@ -130,7 +130,7 @@ internal sealed class ApplicationConfiguration
     private ConfiguredValue? FindReadValue(IConfigurationRoot configuration, string key)
     {
         var earlier = _readValues.GetValueOrDefault(key);
-        var portKey = earlier is null ? ConfiguredValues.FindPortKey(key) : earlier.PortKey;
+        var portKey = earlier is null ? ConfigurationKeys.FindPortKey(key) : earlier.PortKey;
         var state = (configuration[key], portKey is null ? null : configuration[portKey], _settings.AllowedCount);
         if (earlier is not null && earlier.State == state)
         {

@@ -8,14 +8,6 @@ namespace Armadillo.Testing.AspNetCore.Configuration;
 /// <param name="findOrigin">Gets a key and its value, and returns where the value comes from.</param>
 internal sealed class ConfiguredValues(IConfigurationRoot configuration, Func<string, string, ValueOrigin> findOrigin)
 {
-    /// <summary>The endings of a key that has only the host, as in <c>Db:Host</c> or <c>DB_HOST</c>.</summary>
-    private static readonly string[] _hostEndings = ["Host", "HostName", "Server"];
-
-    public static string? FindPortKey(string key) => _hostEndings
-        .Where(ending => key.EndsWith(ending, StringComparison.OrdinalIgnoreCase))
-        .Select(ending => key[..^ending.Length] + "Port")
-        .FirstOrDefault();
-
     public ConfiguredValue? Find(string key)
     {
         if (configuration[key] is not { Length: > 0 } text)
@@ -23,7 +15,8 @@ internal sealed class ConfiguredValues(IConfigurationRoot configuration, Func<st
             return null;
         }
 
-        if (Uri.CheckHostName(text) != UriHostNameType.Unknown && FindPortKey(key) is { } portKey && configuration[portKey] is { } port)
+        var isHost = Uri.CheckHostName(text) != UriHostNameType.Unknown;
+        if (isHost && ConfigurationKeys.FindPortKey(key) is { } portKey && configuration[portKey] is { } port)
         {
             var hostOrigin = findOrigin(key, text);
             var origin = hostOrigin == ValueOrigin.Application ? findOrigin(portKey, port) : hostOrigin;

@@ -42,6 +42,8 @@ public sealed class FixtureLinksTests
 
     internal sealed record IdlerSpec : ITopologySpec
     {
+        public static bool SharesEqualServers => true;
+
         public string ListenAddress { get; init; } = "";
 
         public TopologySpec ToTopologySpec() => new()

@@ -33,10 +33,13 @@ internal sealed partial class ApplicationHost
         ContainerId = host.Services.GetHashCode();
         Name = host.Services.GetRequiredService<IHostEnvironment>().ApplicationName;
         IsUnderTestServer = host.Services.GetService<IHostLifetime>()?.GetType().Namespace == "Microsoft.AspNetCore.TestHost";
-        HookBoundary.Run("find the addresses in the configuration of an application", () => AddConfiguredPorts(host));
+        HookBoundary.Run("find the addresses in the configuration of an application", () => ReadConfiguration(host));
     }
 
     public string Name { get; }
+
+    /// <summary>The values in its settings files and user secrets, including those that another source hides.</summary>
+    public List<KeyValuePair<string, string>> FileSettings { get; } = [];
 
     /// <summary>The number by which the events of its service container name that container.</summary>
     public int ContainerId { get; }
@@ -98,10 +101,20 @@ internal sealed partial class ApplicationHost
     /// <param name="ports">The ports at which clients reach its servers.</param>
     public bool Uses(object topology, IEnumerable<int> ports) => _topologies.Contains(topology) || _configuredPorts.Overlaps(ports);
 
-    private void AddConfiguredPorts(IHost host)
+    private void ReadConfiguration(IHost host)
     {
-        foreach (var setting in ConfigurationReads.ListAll(host.Services.GetRequiredService<IConfiguration>()))
+        var configuration = host.Services.GetRequiredService<IConfiguration>();
+        var files = ((configuration as IConfigurationRoot)?.Providers ?? []).OfType<FileConfigurationProvider>().ToList();
+        foreach (var setting in ConfigurationReads.ListAll(configuration))
         {
+            foreach (var file in files)
+            {
+                if (file.TryGet(setting.Key, out var value) && value is not null)
+                {
+                    FileSettings.Add(new(setting.Key, value));
+                }
+            }
+
             foreach (Match match in PortInAddress().Matches(setting.Value ?? ""))
             {
                 _configuredPorts.Add(int.Parse(match.Groups["port"].ValueSpan, CultureInfo.InvariantCulture));

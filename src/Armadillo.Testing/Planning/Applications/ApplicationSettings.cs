@@ -11,12 +11,15 @@ internal sealed class ApplicationSettings
     /// <summary>In the order of their priority in ASP.NET Core. Workers read only the first.</summary>
     private static readonly string[] _environmentVariables = ["DOTNET_ENVIRONMENT", "ASPNETCORE_ENVIRONMENT"];
 
+    private readonly string _directory;
+
     /// <param name="project">The application.</param>
     /// <param name="arguments">The arguments of its spec.</param>
     /// <param name="variables">The variables of its spec.</param>
     public ApplicationSettings(
         ApplicationProject project, IReadOnlyList<string> arguments, IEnumerable<KeyValuePair<string, string>> variables)
     {
+        _directory = project.ContentDirectory;
         EnvironmentName = FindInArguments(arguments)
             ?? FindEnvironment(variables)
             ?? _environmentVariables.Select(Environment.GetEnvironmentVariable).FirstOrDefault(name => !string.IsNullOrEmpty(name))
@@ -41,10 +44,13 @@ internal sealed class ApplicationSettings
     /// <param name="variables">The variables of its spec.</param>
     public IEnumerable<ApplicationSetting> List(IEnumerable<KeyValuePair<string, string>> variables)
     {
+        // Its code may add any of these files, such as appsettings.Local.json.
+        var files = Directory.GetFiles(_directory, "appsettings.*.json")
+            .Select(file => Build(new ConfigurationBuilder().AddJsonFile(file)));
         var inherited = new ConfigurationBuilder().AddEnvironmentVariables().Build();
         return
         [
-            .. from provider in Configuration.Providers.Concat(inherited.Providers)
+            .. from provider in files.Prepend(Configuration).Append(inherited).SelectMany(source => source.Providers)
                from entry in new ConfigurationRoot([provider]).AsEnumerable()
                where entry.Value is not null
                select new ApplicationSetting(entry.Key, entry.Value!, IsOfSpec: false),
@@ -81,6 +87,11 @@ internal sealed class ApplicationSettings
             configuration.AddUserSecrets(id);
         }
 
+        return Build(configuration);
+    }
+
+    private static IConfigurationRoot Build(IConfigurationBuilder configuration)
+    {
         try
         {
             return configuration.Build();

@@ -25,12 +25,10 @@ internal sealed partial class AddressValue
         {
             Scheme = url.Groups["scheme"].Value;
             AddHosts(url.Groups["hosts"].Value, port: null);
-            Database = Uri.UnescapeDataString(url.Groups["path"].Value);
         }
         else if (text.Split(',')[0].Contains('=', StringComparison.Ordinal))
         {
             ReadConnectionString(text);
-            Database = _keywords.GetValueOrDefault("Database") ?? _keywords.GetValueOrDefault("Initial Catalog") ?? "";
         }
         else
         {
@@ -44,9 +42,6 @@ internal sealed partial class AddressValue
 
     public List<HostAndPort> Addresses { get; } = [];
 
-    /// <summary>The database that the value names; empty for none.</summary>
-    public string Database { get; } = "";
-
     /// <summary>Whether the value has keywords, unlike a plain host name.</summary>
     public bool HasKeywords => _keywords.Count > 0;
 
@@ -55,27 +50,8 @@ internal sealed partial class AddressValue
         || product.IsConnectionString(_keywords)
         || Addresses.Exists(address => address.Port == product.DefaultPort);
 
-    /// <summary>Returns whether the value leads to an existing server, but to another database than that of the run.</summary>
-    /// <param name="server">Any instance.</param>
-    /// <param name="access">The values that its clients get.</param>
-    public bool NamesOtherDatabase(InstanceSpec server, IReadOnlyDictionary<string, string> access)
-    {
-        if (server is not { External.Endpoint: var endpoint, IsBehindProxy: false } || Database.Length == 0)
-        {
-            return false;
-        }
-
-        var existing = new HostAndPort(endpoint.IdnHost, endpoint.Port);
-        if (access.Values.Contains(Database) || server.CreateProtocol?.Invoke().Addressing is not { } product)
-        {
-            return false;
-        }
-
-        return BelongsTo(product) && Addresses.Exists(address => address.LeadsTo(existing, product.DefaultPort));
-    }
-
     /// <summary>Not <see cref="Uri"/>, which refuses several hosts. The last @ ends the login, so no password becomes a host.</summary>
-    [GeneratedRegex(@"^(jdbc:)?(?<scheme>[a-zA-Z][\w+.-]*)://([^?]*@|[^/]*@)?(?<hosts>[^/?#]*)(/(?<path>[^/?#]*))?")]
+    [GeneratedRegex(@"^(jdbc:)?(?<scheme>[a-zA-Z][\w+.-]*)://([^?]*@|[^/]*@)?(?<hosts>[^/?#]*)")]
     private static partial Regex Url();
 
     [GeneratedRegex("""(=\s*"[^"]*"|=\s*'[^']*'|[^;])+""")]

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.TestBeds;
@@ -11,6 +13,7 @@ namespace Armadillo.Testing.ForeignServers;
 /// </summary>
 internal sealed class FixtureGuard : IDisposable
 {
+    private readonly ConditionalWeakTable<ApplicationHost, List<ConfiguredAddress>> _addressesOfHosts = [];
     private ImmutableList<string> _allowed = [];
     private ImmutableList<ForeignServerRules> _applications = [];
     private volatile ServerAddressing[] _products = [];
@@ -21,6 +24,9 @@ internal sealed class FixtureGuard : IDisposable
 
     public IReadOnlyList<ServerAddressing> Products => _products;
 
+    /// <summary>The product of each instance that has one, by its name.</summary>
+    public IReadOnlyDictionary<string, ServerAddressing> Servers { get; private set; } = new Dictionary<string, ServerAddressing>();
+
     public IEnumerable<HostAndPort> AllowedAddresses =>
         _allowed.Select(HostAndPort.Parse).OfType<HostAndPort>().Where(address => address.Port is not null || address.IsPath);
 
@@ -29,8 +35,10 @@ internal sealed class FixtureGuard : IDisposable
     /// <exception cref="InvalidOperationException">The sockets of this process cannot be seen.</exception>
     public TopologySpec Begin(TopologySpec spec)
     {
-        _products = [.. spec.Instances.Select(instance => instance.CreateProtocol?.Invoke().Addressing).OfType<ServerAddressing>()
-            .DistinctBy(product => product.ProductName)];
+        Servers = spec.Instances.DistinctBy(instance => instance.Name)
+            .Select(instance => (instance.Name, Product: instance.CreateProtocol?.Invoke().Addressing))
+            .Where(server => server.Product is not null).ToDictionary(server => server.Name, server => server.Product!);
+        _products = [.. Servers.Values.DistinctBy(product => product.ProductName)];
         ImmutableInterlocked.Update(ref _allowed, all => [.. all.Union(TestBed.Options.AllowedServers)]);
         if (_products.Length > 0 && !SocketConnects.IsSupported)
         {
@@ -64,8 +72,9 @@ internal sealed class FixtureGuard : IDisposable
     public bool AllowsKey(string key) =>
         _allowed.Exists(section => $"{key}:".StartsWith($"{section}:", StringComparison.OrdinalIgnoreCase));
 
-    public bool Allows(HostAndPort address) =>
-        AllowedAddresses.Any(allowed => allowed.Admits(address)) || _applications.Exists(application => application.Allows(address));
+    public bool Allows(HostAndPort address) => AllowedAddresses.Any(allowed => allowed.Admits(address))
+        || _applications.Exists(application => application.Allows(address))
+        || FindInFiles(address).Any(entry => AllowsKey(entry.Setting.Key));
 
     /// <summary>Returns why an address that no topology has, and no fixture allows, is refused; null if it concerns no product.</summary>
     public RefusedConnection? FindRefusal(HostAndPort address)
@@ -76,6 +85,11 @@ internal sealed class FixtureGuard : IDisposable
             {
                 return Refuse(server.Product!, application.DescribeSource(server, value));
             }
+        }
+
+        if (FindInFiles(address).FirstOrDefault() is { } entry)
+        {
+            return Refuse(entry.Product!, $"If the address comes from {entry.Setting.Key}, give the application the fixture's instead.");
         }
 
         return Array.Find(_products, IsDefault) is { } usual ? Refuse(usual, advice: null) : null;
@@ -99,4 +113,13 @@ internal sealed class FixtureGuard : IDisposable
     public void Warn(string text) => (TestBed.WarnOnce ?? ConsoleLine.WriteAlways)($"[{Name}] warning: {text}");
 
     public void Dispose() => ForeignServerGuard.Remove(this);
+
+    /// <summary>Searches the settings files of all applications in the test process, such as that of a user's own factory.</summary>
+    private IEnumerable<ConfiguredAddress> FindInFiles(HostAndPort address) => _products.Length == 0
+        ? []
+        : ApplicationHosts.Alive.SelectMany(host => _addressesOfHosts.GetOrAdd(host, ListAddresses))
+            .Where(entry => entry.Product is not null && entry.Address.LeadsTo(address, defaultPort: null));
+
+    private List<ConfiguredAddress> ListAddresses(ApplicationHost host) => ConfiguredAddress.List(
+        [.. host.FileSettings.Select(setting => new ApplicationSetting(setting.Key, setting.Value, IsOfSpec: false))], Servers);
 }

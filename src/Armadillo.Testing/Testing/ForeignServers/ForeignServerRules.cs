@@ -62,8 +62,7 @@ internal sealed class ForeignServerRules(
         foreach (var address in read.Value.Addresses.Select(address => address with { Port = address.Port ?? product.DefaultPort }))
         {
             // A variable may still hold the address of another fixture. Only a connection to that address does harm.
-            var isOtherDatabase = topology.Instances.Any(instance => read.Value.NamesOtherDatabase(instance.Plan.Spec, instance.Access));
-            if (!isOtherDatabase && (IsOwn(address) || FindTopology(address) is not null))
+            if (IsOwn(address) || FindTopology(address) is not null)
             {
                 continue;
             }
@@ -71,9 +70,8 @@ internal sealed class ForeignServerRules(
             // An allowed key does not excuse another key, which may name another database on the same server.
             if (!FindValues(ListValues(), address).Exists(value => value.Origin == ValueOrigin.AllowedAddress))
             {
-                var (target, own) = isOtherDatabase ? ($"the database {read.Value.Database}", "that") : (product.ProductName, "a server");
-                return new ForeignUse($"The application reads {read.Key}, which leads to {target} at {address}, "
-                    + $"and not to {own} of {fixture}. {DescribeReplacement(server, read)}");
+                return new ForeignUse($"The application reads {read.Key}, which leads to {product.ProductName} at {address}, "
+                    + $"and not to a server of {fixture}. {DescribeReplacement(server, read)}");
             }
         }
 
@@ -125,11 +123,8 @@ internal sealed class ForeignServerRules(
     private static bool NamesServer(ConfiguredValue value, FixtureServer server) =>
         value.Key.Split(':').Contains(server.Name, StringComparer.OrdinalIgnoreCase);
 
-    private static bool NamesProduct(ConfiguredValue value, FixtureServer server) =>
-        value.Key.Contains(server.Product!.ProductName, StringComparison.OrdinalIgnoreCase);
-
     private static bool IsAddressUnderProductName(ConfiguredValue value, FixtureServer server) =>
-        value.Value is { Scheme: null, Addresses: [{ Port: >= 1024 }, ..] } && NamesProduct(value, server);
+        value.Value is { Scheme: null, Addresses: [{ Port: >= 1024 }, ..] } && ConfigurationKeys.NamesProduct(value.Key, server.Product!);
 
     /// <summary>A plain <c>host:port</c> fits any product, so the key must name the product or the server.</summary>
     private static bool Identifies(ConfiguredValue value, FixtureServer server)
@@ -144,7 +139,7 @@ internal sealed class ForeignServerRules(
             return false;
         }
 
-        return NamesProduct(value, server) || NamesServer(value, server);
+        return ConfigurationKeys.NamesProduct(value.Key, server.Product!) || ConfigurationKeys.IsAddressOf(value.Key, server.Name);
     }
 
     private FixtureServer? FindServer(ConfiguredValue value) =>

@@ -7,9 +7,20 @@ namespace Armadillo.Testing.ForeignServers;
 /// <param name="spec">The topology of the fixture.</param>
 internal sealed class ProcessRules(FixtureGuard fixture, TopologySpec spec)
 {
-    public TopologySpec AddToApplications() => spec.Instances.Any(IsApplication)
-        ? spec.ReplaceInstances(instance => IsApplication(instance) ? AddTo(instance) : instance)
-        : spec;
+    public TopologySpec AddToApplications()
+    {
+        if (!spec.Instances.Any(IsApplication))
+        {
+            return spec;
+        }
+
+        // A socket does not show the login. With a link, the address that the fixture gives out differs from that of the existing server.
+        var needsLinks = spec.CanHaveLinks && spec.Instances.Any(instance => instance is { External: not null, IsBehindProxy: false });
+        return spec.ReplaceInstances(instance => IsApplication(instance) ? AddTo(instance) : instance) with
+        {
+            AllowLinkFaults = spec.AllowLinkFaults || needsLinks,
+        };
+    }
 
     private static bool IsApplication(InstanceSpec instance) => instance is { ListSettings: not null, Container: null };
 
@@ -18,7 +29,6 @@ internal sealed class ProcessRules(FixtureGuard fixture, TopologySpec spec)
         RefusesForeignServers = true,
         Prepare = async (plan, token) =>
         {
-            ThrowIfOtherDatabaseIsConfigured(application, plan);
             var path = Path.Combine(plan.Self.Directories.Root, ProcessRule.FileName);
             await File.WriteAllLinesAsync(path, List(application, plan).Select(rule => rule.Format()), token).ConfigureAwait(false);
             await (application.Prepare?.Invoke(plan, token) ?? Task.CompletedTask).ConfigureAwait(false);
@@ -27,49 +37,30 @@ internal sealed class ProcessRules(FixtureGuard fixture, TopologySpec spec)
 
     private IEnumerable<ProcessRule> List(InstanceSpec application, PlanContext plan)
     {
-        var configured =
-            from setting in application.ListSettings!()
-            let value = new AddressValue(setting.Value)
-            let product = fixture.Products.FirstOrDefault(value.BelongsTo)
-            from address in value.Addresses
-            select (Setting: setting, Product: product, Address: address with { Port = address.Port ?? product?.DefaultPort });
-        var byAllowance = configured.ToLookup(entry => fixture.AllowsKey(entry.Setting.Key));
+        var byAllowance = ConfiguredAddress.List([.. application.ListSettings!()], fixture.Servers)
+            .ToLookup(entry => fixture.AllowsKey(entry.Setting.Key));
+        var allowed = ListOwnAddresses(plan).Concat(fixture.AllowedAddresses).Concat(byAllowance[true].Select(entry => entry.Address));
+        var existing =
+            from server in spec.Instances
+            where server.External is not null && fixture.Servers.ContainsKey(server.Name)
+            select Refuse(GetAddress(server.External!), fixture.Servers[server.Name], AdviseOnExisting(application, server));
 
         // A value that the spec sets is meant to be used.
-        var refused =
+        var configured =
             from entry in byAllowance[false]
             where entry is { Product: not null, Setting.IsOfSpec: false } && !ForeignServerGuard.IsOfTopology(entry.Address)
-            let advice = Advise(application, entry.Setting.Key)
-            select new ProcessRule(entry.Address, fixture.Describe(entry.Product!, $"{entry.Address}", advice));
+            select Refuse(entry.Address, entry.Product!, Advise(application, entry.Setting.Key));
         var defaults =
             from product in fixture.Products
             from address in ListDefaultAddresses(product)
             select new ProcessRule(address, fixture.Describe(product, ProcessRule.UsedAddress, advice: null));
-        var allowed = ListOwnAddresses(plan).Concat(fixture.AllowedAddresses).Concat(byAllowance[true].Select(entry => entry.Address));
-        return [.. allowed.Select(address => new ProcessRule(address)), .. refused, .. defaults];
+        return [.. allowed.Select(address => new ProcessRule(address)), .. existing, .. configured, .. defaults];
     }
 
-    /// <summary>The process must reach an existing server, and a socket does not show the database. So the value is refused.</summary>
-    private void ThrowIfOtherDatabaseIsConfigured(InstanceSpec application, PlanContext plan)
-    {
-        var arguments = string.Join(' ', application.Arguments(plan));
-        var problems =
-            from versions in application.ListSettings!().GroupBy(setting => setting.Key, StringComparer.OrdinalIgnoreCase)
-            let setting = versions.Last()
-            where !setting.IsOfSpec && !fixture.AllowsKey(setting.Key)
-            where !arguments.Contains(setting.Key, StringComparison.OrdinalIgnoreCase)
-            let value = new AddressValue(setting.Value)
-            where !value.Addresses.Exists(address => fixture.AllowedAddresses.Any(allowed => address.LeadsTo(allowed, allowed.Port)))
-            from server in spec.Instances.Where(instance => instance.External is not null)
-            where value.NamesOtherDatabase(server, plan.Instances.First(planned => planned.Name == server.Name).Access)
-            select $"{setting.Key} leads to the database {value.Database} of the existing server {server.Name}, which is not that of "
-                + $"{fixture.Name}. {Advise(application, setting.Key)} "
-                + $"To use that database on purpose, call AllowForeignServer(\"{setting.Key}\") in the constructor of {fixture.Name}.";
-        if (problems.ToList() is [_, ..] found)
-        {
-            throw new SpecException($"Application '{application.Name}'", found);
-        }
-    }
+    private ProcessRule Refuse(HostAndPort address, ServerAddressing product, string advice) =>
+        new(address, fixture.Describe(product, $"{address}", advice));
+
+    private static HostAndPort GetAddress(ExternalServer server) => new(server.Endpoint.IdnHost, server.Endpoint.Port);
 
     private static IEnumerable<HostAndPort> ListDefaultAddresses(ServerAddressing product) =>
     [
@@ -81,14 +72,26 @@ internal sealed class ProcessRules(FixtureGuard fixture, TopologySpec spec)
         $"If the address comes from {key}, set Environment[\"{key.Replace(":", "__", StringComparison.Ordinal)}\"] of {application.Name} "
         + "to \"{NAME:connectionString}\", with the name of the server.";
 
-    private IEnumerable<HostAndPort> ListOwnAddresses(PlanContext plan) =>
-    [
-        new HostAndPort(Path.Combine(plan.Directory, ProcessRule.AnyText), Port: null),
-        .. from instance in plan.Instances
-           from port in instance.Ports.Concat(instance.PeerPorts)
-           select new HostAndPort(instance.Address, port.Value),
-        .. from instance in spec.Instances
-           where instance is { External: not null, IsBehindProxy: false }
-           select new HostAndPort(instance.External!.Endpoint.IdnHost, instance.External.Endpoint.Port),
-    ];
+    private static string AdviseOnExisting(InstanceSpec application, InstanceSpec server) =>
+        "The existing server has other data too, so the tests' part of it has an address of its own. "
+        + $"Give {application.Name} \"{{{server.Name}:connectionString}}\" in its Environment.";
+
+    /// <summary>An existing server is among them only if it could not get a link, for example because of TLS.</summary>
+    private IEnumerable<HostAndPort> ListOwnAddresses(PlanContext plan)
+    {
+        yield return new HostAndPort(Path.Combine(plan.Directory, ProcessRule.AnyText), Port: null);
+        foreach (var instance in plan.Instances)
+        {
+            var server = spec.Instances.FirstOrDefault(other => other.Name == instance.Name);
+            if (server is { External: { } existing, IsBehindProxy: false } && !instance.HasPeerLinks)
+            {
+                yield return GetAddress(existing);
+            }
+
+            foreach (var (_, port) in server?.External is null ? instance.Ports.Concat(instance.PeerPorts) : [])
+            {
+                yield return new HostAndPort(instance.Address, port);
+            }
+        }
+    }
 }

@@ -53,6 +53,7 @@ public sealed class TestDatabase : IRecordableResource
     public string Password => _login.Password;
 
     /// <summary>Where drivers connect to: the single server, or all coordinators. With links, these are the links.</summary>
+    /// <remarks>The methods of this class and <see cref="HttpClient"/> use the first. A server's database has only that server.</remarks>
     public IReadOnlyList<Uri> Endpoints { get; }
 
     /// <summary>

@@ -120,8 +120,8 @@ public class ClusterFixture : ArangoFixture<ClusterSpec, ArangoCluster>
     /// <summary>The coordinators, to which clients connect.</summary>
     public IReadOnlyList<ArangoServer> Coordinators => Arango.Coordinators;
 
-    /// <summary>The fixture's database on the first coordinator, which its migrations have prepared.</summary>
-    public TestDatabase MainDatabase => Coordinators[0].Database;
+    /// <summary>The fixture's database, which its migrations have prepared, with the endpoints of all coordinators.</summary>
+    public TestDatabase MainDatabase => Arango.MainDatabase;
 
     /// <summary>The connection string of the fixture's database on the first coordinator, for the driver Core.Arango.</summary>
     public string ConnectionString => Coordinators[0].ConnectionString;

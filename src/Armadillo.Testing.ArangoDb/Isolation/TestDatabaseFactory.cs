@@ -39,6 +39,7 @@ internal static class TestDatabaseFactory
             await AllowListingDatabasesAsync(topology, login, cancellationToken).ConfigureAwait(false);
             await MigrateAsync(topology, login, cancellationToken).ConfigureAwait(false);
             await WaitForCoordinatorsAsync(topology, login, cancellationToken).ConfigureAwait(false);
+            topology.DefaultDatabase.OfAllTests[database.Name] = true;
             return database;
         }
         catch
@@ -51,6 +52,7 @@ internal static class TestDatabaseFactory
 
     public static async Task DeleteAsync(ArangoTopology topology, TestDatabase database)
     {
+        topology.DefaultDatabase.OfAllTests.TryRemove(database.Name, out _);
         database.Close();
         topology.DatabaseNames.AddTestDatabase(database.Name);
         var path = $"/_api/database/{Uri.EscapeDataString(database.Name)}";

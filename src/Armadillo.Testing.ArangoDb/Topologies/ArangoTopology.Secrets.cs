@@ -43,7 +43,7 @@ public abstract partial class ArangoTopology
         {
             var previous = Spec.CreateSecrets().ReadSecret(Topology.Workspace.Directory);
             await Changes.ApplyAsync(
-                "the JWT secret is rotated",
+                "the rotation of the JWT secret",
                 static _ => Task.CompletedTask,
                 async token =>
                 {

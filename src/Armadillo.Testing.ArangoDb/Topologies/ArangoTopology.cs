@@ -68,6 +68,18 @@ public abstract partial class ArangoTopology : IAsyncDisposable
 
     internal TestUsers TestUsers { get; }
 
+    /// <summary>The database of the spec, on all servers to which clients connect now.</summary>
+    internal TestDatabase MainDatabase
+    {
+        get
+        {
+            List<Instance> servers = [.. GetServersByRole(Spec.EntryPointRole).Select(server => server.Instance)];
+            return field?.Servers.SequenceEqual(servers) is true
+                ? field
+                : field = _connection.CreateDatabase(servers, Spec.GetLogin(Topology.Workspace.Directory));
+        }
+    }
+
     /// <summary>All events of the topology.</summary>
     public EventLog Events => Topology.Events;
 

@@ -20,7 +20,7 @@ public static class RaceSweepExtensions
     /// <summary>
     /// Runs two actions one after the other, and then interleaved, by releasing their requests to the servers one at a time. It resets
     /// the servers before each order, checks the invariant after it, and ends at the first order that breaks the invariant. The fixture
-    /// needs <see cref="ObserveConnectionsAttribute"/>.
+    /// needs <see cref="ObserveConnectionsAttribute">observation</see>.
     /// </summary>
     /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
     /// <param name="fixture">The fixture, which is reset.</param>
@@ -48,7 +48,7 @@ public static class RaceSweepExtensions
 
     /// <summary>
     /// Races an action against a copy of itself, as a double click does, without an invariant. After each order, the data and the
-    /// responses must equal those of a serial order. The fixture needs <see cref="ObserveConnectionsAttribute"/>.
+    /// responses must equal those of a serial order. The fixture needs <see cref="ObserveConnectionsAttribute">observation</see>.
     /// </summary>
     /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
     /// <param name="fixture">The fixture, which is reset.</param>

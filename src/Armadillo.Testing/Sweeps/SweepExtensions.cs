@@ -67,7 +67,7 @@ public static class SweepExtensions
 
     /// <summary>
     /// Crashes an application at each effect of an action, without an invariant. Afterwards the data must be that of an undisturbed run,
-    /// or unchanged if the caller got an error. The fixture needs <see cref="ObserveConnectionsAttribute"/>.
+    /// or unchanged if the caller got an error. The fixture needs <see cref="ObserveConnectionsAttribute">observation</see>.
     /// </summary>
     /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
     /// <param name="fixture">The fixture, which is reset.</param>
@@ -99,7 +99,7 @@ public static class SweepExtensions
     /// <summary>
     /// Records the lasting effects of an action. Then, for each of them: resets the servers, runs the action, lets the effect happen,
     /// breaks the connection before the response arrives, and checks the invariant when the system is idle. It also breaks the connection
-    /// within each transaction, and before each commit. The fixture needs <see cref="ObserveConnectionsAttribute"/>.
+    /// within each transaction, and before each commit. The fixture needs <see cref="ObserveConnectionsAttribute">observation</see>.
     /// </summary>
     /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
     /// <param name="fixture">The fixture, which is reset.</param>
@@ -125,7 +125,7 @@ public static class SweepExtensions
 
     /// <summary>
     /// Breaks the connection at each effect of an action, without an invariant. Afterwards the data must be that of an undisturbed run,
-    /// or unchanged if the caller got an error. The fixture needs <see cref="ObserveConnectionsAttribute"/>.
+    /// or unchanged if the caller got an error. The fixture needs <see cref="ObserveConnectionsAttribute">observation</see>.
     /// </summary>
     /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
     /// <param name="fixture">The fixture, which is reset.</param>

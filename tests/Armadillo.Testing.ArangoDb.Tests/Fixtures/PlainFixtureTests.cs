@@ -36,6 +36,27 @@ public sealed class PlainFixtureTests
     }
 
     [Fact]
+    public async Task Work_of_no_test_must_name_its_database_while_a_test_has_one()
+    {
+        await using var tests = new TestSeries<OneServer>(() => new());
+
+        await tests.RunFailingAsync<TestDatabase>(async _ =>
+        {
+            var server = tests.Fixture.Server;
+            var failure = await Assert.ThrowsAsync<ArgumentException>(() => QueryWithoutContextAsync(server));
+            Assert.Contains("belongs to no test", failure.Message, StringComparison.Ordinal);
+        });
+
+        await tests.RunAsync(() => QueryWithoutContextAsync(tests.Fixture.Server));
+
+        static Task QueryWithoutContextAsync(ArangoServer server)
+        {
+            using var separate = ExecutionContext.SuppressFlow();
+            return Task.Run(() => server.QueryAsync("RETURN 1"));
+        }
+    }
+
+    [Fact]
     public async Task Without_an_adapter_the_first_point_warns_that_it_reaches_the_next_test()
     {
         await using var single = new OneServer();
@@ -64,7 +85,8 @@ public sealed class PlainFixtureTests
             Assert.Equal(HttpStatusCode.ServiceUnavailable, (await driver.GetAsync($"http://{address}/_api/collection")).StatusCode);
             var recording = await cluster.RecordRequestsAsync(() => driver.GetAsync($"http://{address}/_api/collection"));
             recording.AssertExactly(1, Requests.Any);
-            Assert.Contains(address, cluster.ConnectionString, StringComparison.Ordinal);
+            Assert.Equal(cluster.Coordinators.Select(server => server.ClientEndpoint), cluster.MainDatabase.Endpoints);
+            Assert.Contains(address, cluster.MainDatabase.Endpoints.Select(endpoint => endpoint.Authority));
             Assert.All(cluster.Servers, server => Assert.Equal(server.Endpoint, server.Instance.PeerEndpoint));
         });
     }
@@ -211,7 +233,8 @@ public sealed class PlainFixtureTests
 
     internal sealed class Cluster : ClusterFixture
     {
-        protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1 };
+        protected override ClusterSpec Configure(ClusterSpec spec) =>
+            spec with { Arangod = Lab.TestedArangod, Agents = 1, Coordinators = 2 };
     }
 
     internal sealed class WarmCluster : ClusterFixture

@@ -55,7 +55,7 @@ public sealed class EffectSchedulerTests
 
     [Theory]
     [InlineData(2, 2, "")]
-    [InlineData(20, 1, "no retry followed 'after Write a' within 5 s")]
+    [InlineData(20, 1, "no further effect followed 'after Write a' within 5 s")]
     public void After_a_lost_response_a_retry_with_a_backoff_is_awaited_for_a_stated_time(int backoff, int writeCount, string decision)
     {
         var setting = CreateSetting(isCrash: false);

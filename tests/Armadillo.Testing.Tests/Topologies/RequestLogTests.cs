@@ -32,7 +32,9 @@ public sealed class RequestLogTests() : TestsInDirectory("armadillo-tests-")
         client.DefaultRequestHeaders.Authorization = new("Bearer", "expired");
         (await client.GetAsync("/")).Dispose();
 
-        Assert.Equal(["401, sent without credentials", "401, sent with a bearer token"], topology.Parts.Requests.Requests.Select(request => request.Result));
+        Assert.Equal(
+            ["401, sent without an Authorization header", "401, sent with a bearer token"],
+            topology.Parts.Requests.Requests.Select(request => request.Result));
     }
 
     [Fact]

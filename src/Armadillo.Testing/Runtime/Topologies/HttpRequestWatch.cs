@@ -36,7 +36,7 @@ internal static class HttpRequestWatch
         "bearer" => "with a bearer token",
         "basic" => "with user and password",
         string scheme => $"with credentials of the kind {scheme}",
-        _ => "without credentials",
+        _ => "without an Authorization header",
     };
 
     private static void Listen(DiagnosticListener listener)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Sweeps;
 
@@ -25,6 +26,10 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
     private SweepHost Host => session.Host;
 
     private Instance? Application => session.Application;
+
+    private static string AdviceOnResources => ResourceOwner.Current?.Resources is [var resource, ..]
+        ? $" A sweep resets the servers first. If that has removed the test's {resource.GetType().Name}, use the fixture's instead."
+        : "";
 
     /// <summary>Records the action twice, and a third time if the two differ.</summary>
     public async Task<List<RecordedEffect>> RecordAsync()
@@ -166,7 +171,7 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
 
     private async Task CheckAsync(bool isUndisturbed)
     {
-        var advice = _hasRecorded ? AdviceOnMemory : "";
+        var advice = _hasRecorded ? AdviceOnMemory : AdviceOnResources;
         if (session.Actions.Outcomes[0]!.Exception is { } thrown)
         {
             throw new SweepException($"The action fails even without a failure: {Host.Describe(thrown)}{advice}", [], thrown)

@@ -207,7 +207,7 @@ internal sealed class FailureScheduler(
         HasSeenLateRetry = _isRetried;
         if (!_isRetried)
         {
-            TimerDecisions.Add($"no retry followed '{point.Id}' within {SweepTiming.Format(timeout)}");
+            TimerDecisions.Add($"no further effect followed '{point.Id}' within {SweepTiming.Format(timeout)}");
         }
     }
 

@@ -7,7 +7,7 @@ namespace Armadillo.Testing;
 /// <remarks>
 /// <para>
 /// Put it on a fixture, a test class or the assembly. On a test class, it applies to all fixtures of the types that the class declares,
-/// or to all fixtures if the class declares none.
+/// or to all fixtures if the class declares none. A <c>WebFixture</c> and ArangoDB's fixtures are observed without it.
 /// </para>
 /// <para>
 /// A race sweep orders a connection that it cannot read by turns. A replay names a turn by its number, as in <c>A's request #2/3</c>. Any

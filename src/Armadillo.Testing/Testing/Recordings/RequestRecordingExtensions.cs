@@ -4,7 +4,7 @@ using Armadillo.Testing.Recordings.Results;
 
 namespace Armadillo.Testing;
 
-/// <summary>Lets a test see the requests that its code sends to servers. The fixture needs <c>[ObserveConnections]</c>.</summary>
+/// <summary>Lets a test see the requests that its code sends to servers. Most fixtures need <c>[ObserveConnections]</c>.</summary>
 public static class RequestRecordingExtensions
 {
     /// <summary>Runs an action, and returns the statements that have arrived at the fixture's servers meanwhile.</summary>

@@ -21,6 +21,7 @@ public sealed class ForeignProductTests(ForeignProductTests.Products shop) : ICl
     [Theory]
     [InlineData("Host=localhost;Database=shop;Password='a;Host=hunter2'", "PostgreSQL at localhost:5432", "{Pg:connectionString}")]
     [InlineData(" SERVER = db.invalid ; PORT=5432;Password=hunter2", "PostgreSQL at db.invalid:5432", "{Pg:connectionString}")]
+    [InlineData("Server=db.invalid;Port=5433;Database=shop", "PostgreSQL at db.invalid:5433", "{Pg:connectionString}")]
     [InlineData("postgresql://me:a@hunter2@[::1]:7/shop", "PostgreSQL at [::1]:7", "{Pg:url}")]
     [InlineData("server=db.invalid;port=3307;database=shop;pwd=hunter2", "MySQL at db.invalid:3307", "{My:connectionString}")]
     [InlineData("mongodb://me:hunter2@a.invalid,b.invalid/?replicaSet=x", "MongoDB at a.invalid:27017", "{Mongo:url}")]

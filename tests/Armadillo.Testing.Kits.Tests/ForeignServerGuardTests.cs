@@ -208,6 +208,22 @@ public sealed class ForeignServerGuardTests : IDisposable
     }
 
     [Fact]
+    public async Task Before_a_fixture_starts_its_default_port_is_refused_to_applications_only()
+    {
+        await using var till = new Till(new Known(new TillProtocol(Port)));
+
+        var refusal = await Task.Run(async () =>
+        {
+            using var host = new HostBuilder().Build();
+            return await Assert.ThrowsAnyAsync<SocketException>(ConnectAsync);
+        });
+
+        Assert.Contains("not a server of Till", refusal.Message, StringComparison.Ordinal);
+        Assert.False(_development.Pending());
+        await ConnectAsync();
+    }
+
+    [Fact]
     public async Task An_allowed_server_is_reached_by_the_test_and_by_the_process_of_an_application()
     {
         await using var tests = Run($"localhost:{Port}", "Reports");
@@ -305,6 +321,13 @@ public sealed class ForeignServerGuardTests : IDisposable
     private sealed record Existing(InstanceSpec Server) : ITopologySpec
     {
         public TopologySpec ToTopologySpec() => new() { Name = Server.Name, Instances = [Server] };
+    }
+
+    private sealed record Known(IWireProtocol Protocol) : ITopologySpec
+    {
+        public TopologySpec ToTopologySpec() => throw new NotSupportedException("It never starts.");
+
+        public IWireProtocol CreateProtocol() => Protocol;
     }
 
     private sealed class TillProtocol(int defaultPort) : IWireProtocol

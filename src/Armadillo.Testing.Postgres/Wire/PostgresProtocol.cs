@@ -29,8 +29,13 @@ public sealed class PostgresProtocol : ICancellingProtocol
         DefaultPort = 5432,
         DefaultSockets = [".s.PGSQL.5432"],
         Schemes = ["postgres", "postgresql"],
-        IsConnectionString = static keywords => keywords.ContainsKey("Host") && keywords.ContainsKey("Database")
-            && keywords.GetValueOrDefault("Port") is not ("3306" or "8123" or "8443" or "9000"),
+        IsConnectionString = static keywords => keywords.ContainsKey("Database") && keywords.GetValueOrDefault("Port") switch
+        {
+            // Further installations get the next ports. Otherwise the keyword Server fits other products too.
+            ['5', '4', '3', _] => true,
+            "3306" or "8123" or "8443" or "9000" => false,
+            _ => keywords.ContainsKey("Host"),
+        },
         PoolerRole = "pgbouncer",
     };
 

@@ -1,8 +1,10 @@
 using System.Text;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.RabbitMq.Baselines;
 using Armadillo.Testing.RabbitMq.Idle;
 using Armadillo.Testing.RabbitMq.Specs;
+using Armadillo.Testing.RabbitMq.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpCommand<Armadillo.Testing.RabbitMq.RabbitMqSpec>("rabbitmq")]
@@ -177,6 +179,8 @@ public sealed record RabbitMqSpec : ITopologySpec
     string? ITopologySpec.FindProgram(string name) => RabbitMqProduct.FindProgram(this, name);
 
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => DefinitionFiles.Find(new RabbitMqSettings(this).DefinitionsPath);
+
+    IWireProtocol ITopologySpec.CreateProtocol() => new AmqpProtocol();
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<RabbitMqSpec, RabbitMqServer>(static (topology, spec) =>

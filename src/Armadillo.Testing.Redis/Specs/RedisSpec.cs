@@ -1,8 +1,10 @@
 using System.Text;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Redis.Baselines;
 using Armadillo.Testing.Redis.Idle;
 using Armadillo.Testing.Redis.Specs;
+using Armadillo.Testing.Redis.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpCommand<Armadillo.Testing.Redis.RedisSpec>("redis")]
@@ -183,6 +185,8 @@ public sealed record RedisSpec : ITopologySpec
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
 
     string? ITopologySpec.FindProgram(string name) => InstalledProgram.TryFindBeside(Executable, name);
+
+    IWireProtocol ITopologySpec.CreateProtocol() => new RedisProtocol();
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<RedisSpec, RedisServer>(

@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Transactions;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.ForeignServers;
 using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime.SetUps;
 
@@ -59,6 +61,11 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             if (AssemblyRun is not null || _state == FixtureState.Stopped)
             {
                 return;
+            }
+
+            if (_state == FixtureState.Created)
+            {
+                UnstartedFixtures.Add(this, new UnstartedFixture(definition.Name, ListProducts, definition.GetAllowedServers));
             }
 
             // MSTest calls the set-up of a class outside of the run.
@@ -119,6 +126,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             _state = FixtureState.Stopped;
         }
 
+        UnstartedFixtures.Remove(this);
         AssemblyRun?.Remove(definition.Fixture);
         if (!_start.IsCompleted)
         {
@@ -129,6 +137,9 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         await _start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Servers.ReleaseAsync(mayHandOver: true).ConfigureAwait(false);
     }
+
+    private IEnumerable<ServerAddressing> ListProducts() =>
+        definition.ListKnownSpecs().Select(spec => spec?.CreateProtocol()?.Addressing).OfType<ServerAddressing>();
 
     /// <summary>A class fixture with an application may start before the adapter asks for it, to create a client.</summary>
     private void NoteCallingClass(bool mayAwait)
@@ -158,6 +169,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         }
         finally
         {
+            UnstartedFixtures.Remove(this);
             lock (_lock)
             {
                 if (_state == FixtureState.Starting)

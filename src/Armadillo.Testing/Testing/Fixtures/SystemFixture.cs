@@ -44,4 +44,6 @@ public abstract class SystemFixture(params IReadOnlyList<ITopologySpec> servers)
         SystemSettings.AddSections(services, system);
         ((ITopologySpec)system).AddServices(services);
     }
+
+    private protected sealed override IEnumerable<ITopologySpec> ListKnownSpecs() => servers;
 }

@@ -92,23 +92,24 @@ internal sealed class FixtureGuard : IDisposable
             return Refuse(entry.Product!, $"If the address comes from {entry.Setting.Key}, give the application the fixture's instead.");
         }
 
-        return Array.Find(_products, IsDefault) is { } usual ? Refuse(usual, advice: null) : null;
-
-        bool IsDefault(ServerAddressing product) =>
-            address.IsPath ? product.DefaultSockets.Contains(Path.GetFileName(address.Host)) : product.DefaultPort == address.Port;
+        return Array.Find(_products, product => IsDefault(product, address)) is { } usual ? Refuse(usual, advice: null) : null;
 
         RefusedConnection Refuse(ServerAddressing product, string? advice) =>
-            new(product.ProductName, address, Describe(product, $"{address}", advice));
+            new(product.ProductName, address, Describe(Name, product, $"{address}", advice));
     }
 
+    public static bool IsDefault(ServerAddressing product, HostAndPort address) =>
+        address.IsPath ? product.DefaultSockets.Contains(Path.GetFileName(address.Host)) : product.DefaultPort == address.Port;
+
     /// <summary>Returns the message of a refusal.</summary>
+    /// <param name="fixture">The name of the fixture.</param>
     /// <param name="product">The product.</param>
     /// <param name="address">The address.</param>
     /// <param name="advice">Says how to replace the address; null if its source is unknown.</param>
-    public string Describe(ServerAddressing product, string address, string? advice) =>
-        $"A connection to {product.ProductName} at {address} was refused, because that is not a server of {Name}. "
+    public static string Describe(string fixture, ServerAddressing product, string address, string? advice) =>
+        $"A connection to {product.ProductName} at {address} was refused, because that is not a server of {fixture}. "
         + (advice ?? "Give the code that connects the fixture's connection string.")
-        + $" To use that server on purpose, call AllowForeignServer(\"{address}\") in the constructor of {Name}.";
+        + $" To use that server on purpose, call AllowForeignServer(\"{address}\") in the constructor of {fixture}.";
 
     public void Warn(string text) => (TestBed.WarnOnce ?? ConsoleLine.WriteAlways)($"[{Name}] warning: {text}");
 

@@ -40,33 +40,27 @@ internal static class ForeignServerGuard
     public static string? Check(HostAndPort address)
     {
         var fixtures = _fixtures;
-        if (fixtures.IsEmpty || IsOfTopology(address) || fixtures.Exists(fixture => fixture.Allows(address)))
+        if (IsOfTopology(address) || fixtures.Exists(fixture => fixture.Allows(address)))
         {
             return null;
         }
 
         var test = LocalFailurePoints.Current?.RunningTest;
-        foreach (var fixture in fixtures.OrderByDescending(fixture => fixture.IsUsedBy(test)))
+        var (guard, found) = fixtures.OrderByDescending(fixture => fixture.IsUsedBy(test))
+            .Select(fixture => (Guard: fixture, Refusal: fixture.FindRefusal(address))).FirstOrDefault(pair => pair.Refusal is not null);
+        var refusal = found ?? UnstartedFixtures.FindRefusal(address);
+
+        // Without a server at the address, the refusal changes nothing.
+        if (refusal is not null && !address.IsClosed())
         {
-            if (fixture.FindRefusal(address) is not { } refusal)
+            Refusals.Add(refusal, test);
+            if (test is null)
             {
-                continue;
+                // No test may follow, as after a failed start.
+                guard?.Warn(refusal.Message);
             }
-
-            // Without a server at the address, the refusal changes nothing.
-            if (!address.IsClosed())
-            {
-                Refusals.Add(refusal, test);
-                if (test is null)
-                {
-                    // No test may follow, as after a failed start.
-                    fixture.Warn(refusal.Message);
-                }
-            }
-
-            return refusal.Message;
         }
 
-        return null;
+        return refusal?.Message;
     }
 }

@@ -53,12 +53,12 @@ internal sealed class ProcessRules(FixtureGuard fixture, TopologySpec spec)
         var defaults =
             from product in fixture.Products
             from address in ListDefaultAddresses(product)
-            select new ProcessRule(address, fixture.Describe(product, ProcessRule.UsedAddress, advice: null));
+            select new ProcessRule(address, FixtureGuard.Describe(fixture.Name, product, ProcessRule.UsedAddress, advice: null));
         return [.. allowed.Select(address => new ProcessRule(address)), .. existing, .. configured, .. defaults];
     }
 
     private ProcessRule Refuse(HostAndPort address, ServerAddressing product, string advice) =>
-        new(address, fixture.Describe(product, $"{address}", advice));
+        new(address, FixtureGuard.Describe(fixture.Name, product, $"{address}", advice));
 
     private static HostAndPort GetAddress(ExternalServer server) => new(server.Endpoint.IdnHost, server.Endpoint.Port);
 

@@ -1,5 +1,6 @@
 namespace Etcd;
 
+[AllowLinkFaults]
 public sealed class EtcdCluster() : SystemFixture(
     new ServerSpec(
         "etcd", "--name", "{name}", "--data-dir", "{data}", "--pre-vote",

@@ -7,7 +7,7 @@ public static class KitServiceCollectionExtensions
 {
     /// <summary>
     /// Registers a kit: <see cref="KitServers{TServer}"/> for its services, <typeparamref name="TServer"/> for test classes that ask for it in their constructors. A second call
-    /// changes nothing. It includes <c>AddArmadillo()</c>.
+    /// changes nothing.
     /// </summary>
     /// <typeparam name="TSpec">The kit's spec.</typeparam>
     /// <typeparam name="TServer">The kit's type for a running server.</typeparam>
@@ -38,12 +38,6 @@ public static class KitServiceCollectionExtensions
         if (services.Any(service => service.ServiceType == typeof(KitServers<TServer>)))
         {
             return new KitBuilder<TServer>(new ServiceCollection());
-        }
-
-        // The container of an assembly has the core, but without the services of a topology.
-        if (!services.Any(service => service.ServiceType == typeof(ITopologyStarter)))
-        {
-            services.AddArmadillo();
         }
 
         services.AddSingleton(provider => new KitServers<TServer>(

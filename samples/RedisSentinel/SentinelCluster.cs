@@ -4,6 +4,7 @@ using Condition = Armadillo.Testing.Condition;
 namespace RedisSentinel;
 
 /// <summary>A primary, two replicas and three sentinels.</summary>
+[AllowLinkFaults]
 public sealed class SentinelCluster() : SystemFixture(
     Redis with { Name = "primary" },
     Redis with { Name = "replica", Count = 2, Arguments = [.. Redis.Arguments, "--replicaof", "{primary:host}", "{primary:port}"] },

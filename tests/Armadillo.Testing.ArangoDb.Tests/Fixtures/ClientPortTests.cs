@@ -6,7 +6,7 @@ namespace Armadillo.Testing.ArangoDb.Tests.Fixtures;
 public sealed class ClientPortTests
 {
     [Fact]
-    public async Task A_class_that_asks_for_failure_points_moves_the_ports_of_equal_fixtures_only()
+    public async Task A_class_that_asks_for_faults_gives_peer_links_to_equal_fixtures_only()
     {
         await using var tests = new TestSeries<SingleServerFixture>(() => new EqualShop());
         await using var asked = tests.Create(() => new AskedShop());
@@ -18,13 +18,14 @@ public sealed class ClientPortTests
 
         void CheckPorts()
         {
-            Assert.NotEqual(asked.Server.Endpoint, asked.Server.ClientEndpoint);
+            Assert.NotEqual(asked.Server.Endpoint, asked.Server.Instance.PeerEndpoint);
             Assert.Same(asked.Topology, tests.Fixture.Topology);
-            Assert.Equal(other.Server.Endpoint, other.Server.ClientEndpoint);
+            Assert.Equal(other.Server.Endpoint, other.Server.Instance.PeerEndpoint);
+            Assert.NotEqual(other.Server.Endpoint, other.Server.ClientEndpoint);
         }
     }
 
-    internal sealed record AskingClass(AskedShop Shop, IFailurePoints Points);
+    internal sealed record AskingClass(AskedShop Shop, IFaults Faults);
 
     internal abstract class MigratedShop(string query) : SingleServerFixture(ArangoMigration.FromAql(query))
     {

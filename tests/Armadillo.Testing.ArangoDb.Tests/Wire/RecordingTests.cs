@@ -60,7 +60,7 @@ public sealed class RecordingTests
     [Fact]
     public async Task A_fixture_whose_clients_could_go_around_the_link_is_refused()
     {
-        await using var server = new PlainServer();
+        await using var server = new Fixtures.PlainFixtureTests.WithPreferredPort();
         await server.StartAsync();
 
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => server.RecordRequestsAsync(() => Task.CompletedTask));
@@ -71,10 +71,5 @@ public sealed class RecordingTests
     private sealed class ObservedCluster : ClusterFixture
     {
         protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Lab.TestedArangod, Agents = 1 };
-    }
-
-    private sealed class PlainServer : SingleServerFixture
-    {
-        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
     }
 }

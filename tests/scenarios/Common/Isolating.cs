@@ -20,6 +20,6 @@ public sealed partial class Isolating(IsolatingServer fixture, TestDatabase data
     {
         var answer = await database.HttpClient.PostAsync("_api/collection", new StringContent("""{"name":"orders"}"""));
         Check.Equal(200, (int)answer.StatusCode);
-        Check.Equal(fixture.Server.Endpoint, database.Endpoints[0]);
+        Check.Equal(fixture.Server.ClientEndpoint, database.Endpoints[0]);
     }
 }

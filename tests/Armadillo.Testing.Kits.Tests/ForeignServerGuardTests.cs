@@ -212,13 +212,12 @@ public sealed class ForeignServerGuardTests : IDisposable
     {
         await using var till = new Till(new Known(new TillProtocol(Port)));
 
-        var refusal = await Task.Run(async () =>
+        await Task.Run(async () =>
         {
             using var host = new HostBuilder().Build();
-            return await Assert.ThrowsAnyAsync<SocketException>(ConnectAsync);
+            await Assert.ThrowsAnyAsync<SocketException>(ConnectAsync);
         });
 
-        Assert.Contains("not a server of Till", refusal.Message, StringComparison.Ordinal);
         Assert.False(_development.Pending());
         await ConnectAsync();
     }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.ForeignServers;
@@ -54,10 +55,15 @@ internal static class ForeignServerGuard
         if (refusal is not null && !address.IsClosed())
         {
             Refusals.Add(refusal, test);
-            if (test is null)
+
+            // No test may follow, as after a failed start or a failed constructor.
+            if (guard is null)
             {
-                // No test may follow, as after a failed start.
-                guard?.Warn(refusal.Message);
+                ConsoleLine.WriteAlways($"[armadillo] warning: {refusal.Message}");
+            }
+            else if (test is null)
+            {
+                guard.Warn(refusal.Message);
             }
         }
 

@@ -56,6 +56,26 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
     }
 
     [Fact]
+    [Slow]
+    public async Task No_baseline_is_captured_while_tables_and_keys_grow()
+    {
+        await using var system = new Impatient();
+        await system.StartAsync();
+        await using var database = NpgsqlDataSource.Create(system["db"].Access["connectionString"]);
+        await database.CreateCommand("CREATE TABLE orders (id int); CREATE TABLE locks (id int PRIMARY KEY)").ExecuteNonQueryAsync();
+        await using var seed = new BackgroundLoop(async id =>
+        {
+            await using var command = database.CreateCommand(
+                $"INSERT INTO orders VALUES (1); DELETE FROM locks; INSERT INTO locks VALUES ({id})");
+            await Task.WhenAll(command.ExecuteNonQueryAsync(), system.GetServer<RedisServer>().ExecuteAsync("SET", $"cart:{id}", "tea"));
+        });
+
+        var failure = await Assert.ThrowsAsync<WaitTimeoutException>(() => system.CaptureBaselineAsync());
+
+        Assert.Matches("""raise Tests:IdleTimeout.*ExcludeFromReset = \[("orders", "cart:\*"|"cart:\*", "orders")]""", failure.Message);
+    }
+
+    [Fact]
     public async Task A_heartbeat_from_before_the_baseline_hides_no_work_on_other_rows_and_keys()
     {
         await using var system = new IdleSystem();
@@ -155,5 +175,11 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
     {
         await using var command = _database.CreateCommand(sql);
         return await command.ExecuteScalarAsync();
+    }
+
+    private sealed class Impatient() : SystemFixture(new PostgresSpec { Name = "db" }, new RedisSpec { Name = "cache" })
+    {
+        protected override void ConfigureServices(IServiceCollection services) => services.Configure<TestOptions>(options =>
+            (options.QuietPeriod, options.IdleTimeout) = (BackgroundLoop.QuietPeriod, TimeSpan.FromSeconds(0.5)));
     }
 }

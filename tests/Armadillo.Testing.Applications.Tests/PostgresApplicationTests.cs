@@ -80,7 +80,7 @@ public sealed class PostgresApplicationTests
     [Fact]
     public async Task The_output_names_the_line_that_an_application_needs()
     {
-        await using var system = await TestSystem.CreateAsync(new PostgresSpec { ExcludeFromReset = ["typo_*"] });
+        await using var system = await TestSystem.CreateAsync(new PostgresSpec { ExcludeFromReset = ["typo", "*_seq"] });
         await RunAsync(system, "CREATE TABLE qrtz_fired_triggers (id int)");
         using var host = await system.StartApplicationAsync();
 
@@ -88,7 +88,7 @@ public sealed class PostgresApplicationTests
         await system.ResetAsync();
 
         var notes = string.Join('\n', system.Topology.Events.Events);
-        Assert.Contains("ExcludeFromReset has 'typo_*', which nothing in the baseline matches", notes, StringComparison.Ordinal);
+        Assert.Contains("ExcludeFromReset has 'typo', which nothing in the baseline matches", notes, StringComparison.Ordinal);
         Assert.Contains("Add ExcludeFromReset = [\"qrtz_*\"] to the PostgresSpec", notes, StringComparison.Ordinal);
         Assert.Matches("Shop runs in the test process, and has lost .* set KeepNewObjects = true", notes);
     }

@@ -1,7 +1,10 @@
 using System.Net;
 using Armadillo.Testing.NotesProgram;
 using Armadillo.Testing.Tests;
+using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Armadillo.Testing.AspNetCore.Tests;
 
@@ -16,6 +19,66 @@ public sealed class EndedApplicationTests
         var second = await classes.BeginAsync<NeedsEmptyServer>();
 
         Assert.Equal(HttpStatusCode.NotFound, (await second.CreateClient().GetAsync("/")).StatusCode);
+    }
+
+    [Fact]
+    public async Task An_application_whose_first_start_fails_is_not_started_again()
+    {
+        await using var classes = new PooledClasses();
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(classes.BeginAsync<FailsOnce>);
+
+        Assert.Contains("the first start", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("throws", "has crashed: its Worker has failed with FormatException: bad template")]
+    [InlineData("stops", "has crashed: one of its workers has stopped the host")]
+    [InlineData("is allowed", null)]
+    [InlineData("is stopped", null)]
+    public async Task A_worker_that_stops_the_host_fails_its_test_and_the_later_ones(string worker, string? cause)
+    {
+        var job = new TaskCompletionSource<Action>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var tests = new TestSeries<Scripted>(() => new Scripted().With(builder =>
+        {
+            builder.Services.AddHostedService(_ => new Worker(job.Task));
+            var app = builder.Build();
+            app.Lifetime.ApplicationStopped.Register(ended.SetResult);
+            return app.RunAsync();
+        }));
+
+        var (_, problems) = await tests.TryRunAsync(StopAsync, [tests.Fixture]);
+        var (_, later) = await tests.TryRunAsync(() => Task.CompletedTask, [tests.Fixture]);
+
+        Assert.Equal(problems, later);
+        Assert.Matches(cause ?? "^$", string.Concat(problems.Select(problem => problem.Message)));
+
+        async Task StopAsync()
+        {
+            using var allowed = worker == "is allowed" ? tests.Fixture.AllowApplicationStop() : null;
+            var lifetime = tests.Fixture.Services.GetRequiredService<IHostApplicationLifetime>();
+            if (worker == "is stopped")
+            {
+                lifetime.StopApplication();
+            }
+
+            job.SetResult(worker == "stops" ? lifetime.StopApplication : () => throw new FormatException("bad template"));
+            await ended.Task;
+        }
+    }
+
+    private sealed class Worker(Task<Action> job) : BackgroundService
+    {
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken) => (await job.WaitAsync(stoppingToken))();
+    }
+
+    private sealed class FailsOnce : Scripted
+    {
+        private int _startCount;
+
+        public FailsOnce() =>
+            With(builder => ++_startCount == 1 ? throw new FormatException("the first start") : builder.Build().RunAsync());
     }
 
     private sealed class NeedsEmptyServer : Scripted

@@ -93,15 +93,13 @@ public sealed class DesktopEngineTests : ContainerTest
 
         var link = topology["store"].Plan.Allocation.PeerPort;
         Assert.Contains($"-p {link} ", topology["outside"].Plan.CommandLine, StringComparison.Ordinal);
-        await using var block = await topology.Faults.BlockAsync(topology["store"]);
-        block.AllowNoEffect();
-        const string Warning = "misses any connections from inside to store";
-        Assert.Contains(topology.Events.Events.OfType<Note>(), note => note.Text.Contains(Warning, StringComparison.Ordinal));
+        var skip = await Assert.ThrowsAsync<TestSkippedException>(() => topology.Faults.BlockAsync(topology["store"]));
+        Assert.Contains("would miss the connections from inside to store", skip.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     [Needs("container-engine")]
-    public async Task A_container_whose_spec_asks_for_the_direct_port_causes_only_a_warning()
+    public async Task A_container_whose_spec_asks_for_the_direct_port_skips_a_recording()
     {
         var store = new ServerSpec("redis-server", "--port", "{port}", "--protected-mode", "no") { Name = "store", Container = _shared };
         var side = new ServerSpec("sh") { Name = "side", Container = _shared, Readiness = Condition.Launched };
@@ -112,10 +110,9 @@ public sealed class DesktopEngineTests : ContainerTest
         });
         await using var topology = await Starter.StartAsync(spec with { AllowLinkFaults = true, ObservesConnections = true });
 
-        topology.Parts.SkipIfClientsAreUnseen(topology["store"], new("A recording", CoversAllServers: false));
+        var skip = await Assert.ThrowsAsync<TestSkippedException>(() => topology.RecordRequestsAsync(() => Task.CompletedTask));
 
-        const string Warning = "warning: A recording misses any requests to store from side";
-        Assert.Contains(topology.Events.Events.OfType<Note>(), note => note.Text.StartsWith(Warning, StringComparison.Ordinal));
+        Assert.StartsWith("A recording would miss the requests to store from side", skip.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -5,7 +5,7 @@ using MySqlConnector;
 
 namespace Armadillo.Testing.Kits.Tests;
 
-/// <summary>The tests of the kit itself have the oldest MySqlConnector, which has no counters.</summary>
+/// <summary>These use the newest MySqlConnector, and the tests of the kit itself the oldest.</summary>
 [Needs("mariadbd")]
 [Collection(nameof(ObservedMariaDb))]
 public sealed class MariaDbRecordingTests(TestMariaDb database)
@@ -27,27 +27,29 @@ public sealed class MariaDbRecordingTests(TestMariaDb database)
     }
 
     [Fact]
-    public async Task An_open_connection_that_no_counter_covers_gets_a_warning()
+    public async Task A_connection_that_no_counter_covers_fails_the_check_while_it_is_open()
     {
         await using var unpooled = new MySqlConnection($"{database.ConnectionString};Pooling=false");
 
-        var sent = await database.RecordRequestsAsync(unpooled.OpenAsync);
-        sent.AssertNothingLeftOpen();
+        var opened = await database.RecordRequestsAsync(unpooled.OpenAsync);
+        var closed = await database.RecordRequestsAsync(unpooled.CloseAsync);
 
-        var warning = Assert.Single(sent.Parsed.RecordedAction.Warnings.Printed);
-        Assert.Contains("MySqlConnector 2.3.0 or later", warning, StringComparison.Ordinal);
+        Assert.Matches("no counter.*with pooling", Assert.Throws<RequestAssertionException>(opened.AssertNothingLeftOpen).Message);
+        closed.AssertNothingLeftOpen();
     }
 
     [Theory]
     [InlineData("dayofyear(now())", false)]
     [InlineData("next_number()", true)]
-    public async Task Only_a_stored_function_in_a_write_gets_a_warning(string call, bool warns)
+    public async Task Only_a_stored_function_in_a_write_may_write_other_tables(string call, bool mayWrite)
     {
-        await database.ExecuteAsync("CREATE TABLE numbers (n int); CREATE FUNCTION next_number() RETURNS int DETERMINISTIC RETURN 1");
+        await database.ExecuteAsync("""
+            CREATE TABLE numbers (n int); CREATE TABLE counters (n int); CREATE FUNCTION next_number() RETURNS int DETERMINISTIC RETURN 1
+            """);
 
         var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync($"INSERT INTO numbers VALUES ({call})"));
-        sent.AssertExactly(0, Requests.Writing("orders"));
 
-        Assert.Equal(warns, sent.Parsed.RecordedAction.Warnings.Printed.Count > 0);
+        Assert.Equal(mayWrite, Record.Exception(() => sent.AssertExactly(0, Requests.Writing("counters"))) is not null);
+        Assert.Matches("named 'user'", Assert.Throws<RequestAssertionException>(() => sent.Where(Requests.Writing("user"))).Message);
     }
 }

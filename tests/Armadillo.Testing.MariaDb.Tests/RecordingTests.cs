@@ -61,6 +61,16 @@ public sealed class RecordingTests(TestMariaDb database) : IClassFixture<Observe
     }
 
     [Fact]
+    public async Task The_driver_that_the_kit_brings_shows_a_leaked_connection()
+    {
+        await using var leaked = new MySqlConnection(database.ConnectionString);
+
+        var sent = await database.RecordRequestsAsync(leaked.OpenAsync);
+
+        Assert.Matches("not returned 1 of", Assert.Throws<RequestAssertionException>(sent.AssertNothingLeftOpen).Message);
+    }
+
+    [Fact]
     public async Task Without_autocommit_a_statement_begins_a_transaction()
     {
         await RunAsync("SET autocommit = 0");

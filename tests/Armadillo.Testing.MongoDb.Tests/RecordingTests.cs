@@ -18,6 +18,18 @@ public sealed class RecordingTests(TestMongoDb database) : IDisposable
     public void Dispose() => _client.Dispose();
 
     [Fact]
+    public async Task A_missing_collection_fails_a_selection_only_if_it_resembles_a_recorded_one()
+    {
+        await Shop.CreateCollectionAsync("orders2");
+
+        var sent = await database.RecordRequestsAsync(() => Orders.InsertOneAsync([]));
+
+        sent.AssertExactly(0, Requests.Writing("audit"));
+        sent.AssertExactly(0, Requests.Writing("orders2"));
+        Assert.Matches("Write \"orders\"", Assert.Throws<RequestAssertionException>(() => sent.Where(Requests.Writing("order"))).Message);
+    }
+
+    [Fact]
     public async Task A_recording_agrees_with_the_profiler()
     {
         await Shop.CreateCollectionAsync("orders");

@@ -31,6 +31,7 @@ internal sealed class WrittenKeys(string name, string? exclusion)
     {
         sample.AddProgress(
             $"the keys of {name}", string.Create(CultureInfo.InvariantCulture, $"{_versions?.Count}, {_changedKeys.Count} written"));
+        sample.AddSize(name, _changedKeys.Count(key => _versions!.ContainsKey(key)), exclusion);
         foreach (var key in _unreportedKeys)
         {
             sample.AddRecurring($"key {key} of {name} was written", exclusion);

@@ -74,6 +74,7 @@ internal sealed class ScheduleRun
         }
 
         await _caller.WaitForAbandonedAsync().ConfigureAwait(false);
+        _log.Failure ??= _caller.LateAssertion;
         var result = await Task.Run(() => Judge(cancellationToken), CancellationToken.None).ConfigureAwait(false);
 
         // A mistake in the test keeps its own exception, unless that would hide a violation.

@@ -14,11 +14,16 @@ internal sealed class OperationCaller(TimeSpan timeout, Func<Exception, bool>? h
     public const string TimeoutError = "timeout";
 
     private readonly ConcurrentDictionary<Task, bool> _abandoned = [];
+    private Exception? _lateAssertion;
 
     /// <summary>The time that an ordinary operation gets.</summary>
     public TimeSpan Timeout => timeout;
 
+    /// <summary>The first assertion that has failed in an operation which was given up; null for none.</summary>
+    public Exception? LateAssertion => _lateAssertion;
+
     /// <returns>The index of the operation in the history.</returns>
+    /// <exception cref="Exception">An assertion in the operation has failed.</exception>
     public async Task<int> CallAsync<TInput, TOutput>(
         History<TInput, TOutput> history,
         int client,
@@ -44,6 +49,12 @@ internal sealed class OperationCaller(TimeSpan timeout, Func<Exception, bool>? h
         catch (Exception e)
         {
             var error = $"{e.GetType().Name}: {e.Message}";
+            if (FailedAssertions.IsIn(e))
+            {
+                history.Abandon(index, error);
+                throw;
+            }
+
             if (!IsTimeout(e) && hadNoEffect?.Invoke(e) == true)
             {
                 history.Fail(index, error);
@@ -66,7 +77,16 @@ internal sealed class OperationCaller(TimeSpan timeout, Func<Exception, bool>? h
 
     private void Watch(Task call)
     {
-        _abandoned[call] = true;
-        _ = call.ContinueWith(ended => (ended.Exception, _abandoned.TryRemove(ended, out _)), TaskScheduler.Default);
+        var watched = call.ContinueWith(KeepAssertion, TaskScheduler.Default);
+        _abandoned[watched] = true;
+        _ = watched.ContinueWith(ended => _abandoned.TryRemove(ended, out _), TaskScheduler.Default);
+    }
+
+    private void KeepAssertion(Task call)
+    {
+        if (call.Exception?.InnerException is { } error && FailedAssertions.IsIn(error))
+        {
+            Interlocked.CompareExchange(ref _lateAssertion, error, null);
+        }
     }
 }

@@ -14,8 +14,7 @@ internal static class ContainerCommand
             command = GetHealthCheck((await connection.Client.Containers.InspectContainerAsync(containerId, cancellationToken).ConfigureAwait(false)).Config?.Healthcheck?.Test);
             if (command is [])
             {
-                // There is nothing to wait for.
-                return new CommandResult(0, "the image has no health check");
+                return CommandResult.NoHealthCheck;
             }
         }
 

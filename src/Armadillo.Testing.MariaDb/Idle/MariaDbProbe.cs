@@ -86,14 +86,20 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
             }
 
             var work = statement.Length == 0 ? "a transaction is open" : $"a statement runs ({statement})";
-            var key = $"{id} {work}";
+
+            // The statements of a transaction that writes are one piece of work.
+            var key = hasWritten ? $"{id} writes" : $"{id} {work}";
             samplesByWork[key] = _samplesByWork.GetValueOrDefault(key) + 1;
             if (samplesByWork[key] < SamplesUntilPending)
             {
                 continue;
             }
 
-            if (statement.Length > 0 || hasWritten)
+            if (hasWritten)
+            {
+                sample.AddPendingWrites($"{work} in database {database}");
+            }
+            else if (statement.Length > 0)
             {
                 sample.AddPending($"{work} in database {database}");
             }
@@ -137,6 +143,7 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
         foreach (var (name, summary) in _summaries)
         {
             sample.AddProgress($"the rows of {name}", summary.Progress);
+            sample.AddSize($"table {name}", summary.Size, name.Name);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
@@ -22,6 +23,9 @@ internal sealed class TableSummary
 
     /// <summary>The number of rows, and of those that no update has reached. A heartbeat changes neither.</summary>
     public string Progress => $"{_rowCount} {_untouchedRows?.Count}";
+
+    /// <summary>The number of rows, plus that of the rows which updates have reached.</summary>
+    public long Size => long.Parse(_rowCount ?? "0", CultureInfo.InvariantCulture) + (_rows?.Count - _untouchedRows?.Count ?? 0);
 
     /// <summary>Reads the table.</summary>
     /// <returns>The descriptions of the rows that have been written since the last call.</returns>

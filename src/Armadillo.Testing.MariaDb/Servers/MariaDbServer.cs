@@ -6,6 +6,7 @@ using Armadillo.Testing.MariaDb.Idle;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Wire;
 using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.Protocols.Dialects;
 using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.MariaDb;
@@ -70,8 +71,11 @@ public sealed class MariaDbServer : IRecordableResource
     internal Task<bool> IsWaitingForLockAsync(long connection, CancellationToken cancellationToken) =>
         MariaDbLocks.IsWaitingAsync(_context, connection, cancellationToken);
 
-    internal Task<IReadOnlyDictionary<string, string>> ListStoredFunctionsAsync(CancellationToken cancellationToken) =>
-        Records.StoredFunctions.ListAsync(_context, cancellationToken);
+    internal Task<IReadOnlyDictionary<string, FunctionAccess>> ListStoredFunctionsAsync(CancellationToken cancellationToken) =>
+        Records.StoredNames.ListFunctionsAsync(_context, cancellationToken);
+
+    internal Task<IEnumerable<string>> ListTablesAsync(CancellationToken cancellationToken) =>
+        Records.StoredNames.ListTablesAsync(_context, cancellationToken);
 
     /// <summary>Returns the running queries, and the slow ones since the start. On an existing server, only those of the tests.</summary>
     internal async Task<IReadOnlyList<string>> DescribeQueriesAsync(CancellationToken cancellationToken)

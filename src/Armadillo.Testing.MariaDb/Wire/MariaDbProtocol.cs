@@ -19,7 +19,6 @@ public sealed class MariaDbProtocol : ICancellingProtocol
         PortTags = ["server.port", "net.peer.port"],
         SessionIdTags = ["db.connection_id"],
         ConnectionCounters = ["db.client.connection.count", "db.client.connections.usage"],
-        CountersSince = "2.3.0",
         OtherSourceNames = ["connector-net"],
     };
 

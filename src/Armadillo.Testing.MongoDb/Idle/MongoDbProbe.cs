@@ -22,6 +22,9 @@ internal sealed class MongoDbProbe(MongoDbServer server) : ActivityProbe
         """);
 
     private readonly Dictionary<CollectionName, HashSet<(string Kind, BsonValue Id)>> _writes = [];
+
+    /// <summary>The documents that were written during the wait, and still exist.</summary>
+    private readonly Dictionary<CollectionName, HashSet<BsonValue>> _existing = [];
     private MongoConnection? _primary;
     private BsonValue? _position;
 
@@ -61,7 +64,7 @@ internal sealed class MongoDbProbe(MongoDbServer server) : ActivityProbe
 
             if (operation.TryGetValue("index", out var collection))
             {
-                sample.AddPending($"an index of {collection} is being built");
+                sample.AddPendingWrites($"an index of {collection} is being built");
             }
         }
 
@@ -69,7 +72,7 @@ internal sealed class MongoDbProbe(MongoDbServer server) : ActivityProbe
         var transactions = operations.Where(operation => operation["isTransaction"].AsBoolean);
         if (transactions.Any(operation => !operation.TryGetValue("connectionId", out var id) || connections.Contains(id.ToInt64())))
         {
-            sample.AddPending("a transaction is open");
+            sample.AddPendingWrites("a transaction is open");
         }
 
         sample.HasClients = connections.Count > 0;
@@ -89,6 +92,8 @@ internal sealed class MongoDbProbe(MongoDbServer server) : ActivityProbe
             written.Add((change.Kind, change.Id ?? new BsonDocument("command", written.Count)));
             if (change.Id is { } id)
             {
+                _existing.TryAdd(change.Collection, []);
+                _ = change.Kind == "d" ? _existing[change.Collection].Remove(id) : _existing[change.Collection].Add(id);
                 sample.AddRecurring($"document {id} of {change.Collection} was written", change.Collection.Name);
             }
         }
@@ -96,6 +101,7 @@ internal sealed class MongoDbProbe(MongoDbServer server) : ActivityProbe
         foreach (var (collection, written) in _writes)
         {
             sample.AddProgress($"the documents of {collection}", written.Count.ToString(CultureInfo.InvariantCulture));
+            sample.AddSize($"collection {collection}", _existing.GetValueOrDefault(collection)?.Count ?? 0, collection.Name);
         }
     }
 }

@@ -18,6 +18,16 @@ internal sealed class MongoDbRecords(MongoDbServer server, TestMongoDb? isolated
 
     public override bool StartsEmpty => true;
 
+    /// <summary>Returns the names of the collections and views in some databases, or else in all.</summary>
+    public static async Task<IEnumerable<string>> ListNamesAsync(
+        MongoDbServer server, IReadOnlyCollection<string> databases, CancellationToken cancellationToken)
+    {
+        using var primary = await server.ConnectToPrimaryAsync(cancellationToken).ConfigureAwait(false);
+        var catalog = await Catalog.ReadAsync(primary, new ResetExclusions([]), withIndexes: false, cancellationToken)
+            .ConfigureAwait(false);
+        return catalog.Collections.Keys.Where(name => databases.Count == 0 || databases.Contains(name.Database)).Select(name => name.Name);
+    }
+
     /// <summary>The shell has no environment variable for a password, but its scripts can read any.</summary>
     public override ConnectCommand GetConnectCommand()
     {

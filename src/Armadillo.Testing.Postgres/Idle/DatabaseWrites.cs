@@ -17,6 +17,9 @@ internal sealed class DatabaseWrites(string database, ResetExclusions exclusions
 
     private readonly Dictionary<string, TableSummary> _summaries = [];
 
+    /// <summary>The entry of <c>ExcludeFromReset</c> for each table that has been written.</summary>
+    private readonly Dictionary<string, string?> _entries = [];
+
     /// <summary>Reads what may have been written, and adds the rows that have changed since the last call.</summary>
     public async Task UpdateAsync(
         NpgsqlConnection connection, WrittenBlocks log, ActivitySample sample, CancellationToken cancellationToken)
@@ -70,11 +73,13 @@ internal sealed class DatabaseWrites(string database, ResetExclusions exclusions
         foreach (var (table, summary) in _summaries)
         {
             sample.AddProgress($"the rows of {table} in database {database}", summary.Progress);
+            var unit = summary.Progress.Contains(' ', StringComparison.Ordinal) ? "rows" : "blocks";
+            sample.AddSize($"the number of {unit} of {table} in database {database}", summary.Size, _entries.GetValueOrDefault(table));
         }
     }
 
     private static string? GetExclusion(WatchedTable table) => table.IsCatalog ? null : table.Name;
 
     private void AddWrittenRow(ActivitySample sample, WatchedTable table, string row) =>
-        sample.AddRecurring($"{row} of {table.Quoted} in database {database} was written", GetExclusion(table));
+        sample.AddRecurring($"{row} of {table.Quoted} in database {database} was written", _entries[table.Quoted] = GetExclusion(table));
 }

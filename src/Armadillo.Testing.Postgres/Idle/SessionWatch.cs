@@ -75,6 +75,12 @@ internal sealed class SessionWatch(PostgresServer server)
     private async Task AddTransactionAsync(Session session, ActivitySample sample, CancellationToken cancellationToken)
     {
         var description = $"a transaction is open in database {session.Database} ({session.Statement})";
+        if (session is { State: TransactionState.Running, HasId: true })
+        {
+            sample.AddPendingWrites(description);
+            return;
+        }
+
         if (session.State == TransactionState.Running)
         {
             sample.AddPending(description);
@@ -85,7 +91,7 @@ internal sealed class SessionWatch(PostgresServer server)
         var watched = locks.FindAll(held => !server.Exclusions.Contains(held.Names));
         if (watched.Exists(held => held.IsWrite))
         {
-            sample.AddPending(description);
+            sample.AddPendingWrites(description);
         }
         else if (watched.Count > 0)
         {

@@ -9,6 +9,9 @@ namespace Armadillo.Testing.Postgres.Idle;
 /// <param name="Versions">The transaction ID of each written row, by the description of the row.</param>
 internal sealed record TableSummary(string Progress, Dictionary<string, string> Versions)
 {
+    /// <summary>The last number of <see cref="Progress"/>: the written rows that still exist, or else the written blocks.</summary>
+    public long Size => long.Parse(Progress.Split(' ')[^1], CultureInfo.InvariantCulture);
+
     /// <summary>Describes the rows of a table without a primary key, and those that are too many to be told apart.</summary>
     public const string AnyRow = "a row";
 

@@ -27,6 +27,7 @@ internal sealed class RabbitMqProbe(RabbitMqServer server) : ActivityProbe
         foreach (var queue in queues.Where(IsWatched))
         {
             sample.AddProgress($"the length of queue {queue.Address}", queue.Ready.ToString(CultureInfo.InvariantCulture));
+            sample.AddSize($"queue {queue.Address}", queue.Ready, queue.Address.Name);
             if (queue.Unacknowledged > 0)
             {
                 sample.AddPending($"queue {queue.Address} has messages that are not acknowledged");

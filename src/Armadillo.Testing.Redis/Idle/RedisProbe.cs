@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Armadillo.Testing.Idle;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Redis.Protocol;
 
 namespace Armadillo.Testing.Redis.Idle;
@@ -110,6 +111,9 @@ internal sealed class RedisProbe(RedisServer server) : ActivityProbe
         }
 
         sample.AddProgress("the set of written keys", _lengths.Count.ToString(CultureInfo.InvariantCulture));
+        var largest = _lengths.Count == 0 ? default : _lengths.MaxBy(key => key.Value);
+        var exclusion = largest.Key is null || largest.Value > 1 ? largest.Key : RequestNames.Generalize(largest.Key);
+        sample.AddSize("the number of written keys and elements", _lengths.Values.Sum(), exclusion);
         foreach (var (name, length) in _lengths)
         {
             sample.AddProgress($"the length of key {name}", length.ToString(CultureInfo.InvariantCulture));

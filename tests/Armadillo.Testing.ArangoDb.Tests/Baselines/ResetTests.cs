@@ -133,7 +133,7 @@ public sealed class ResetTests
     }
 
     [Fact]
-    public async Task Excluded_collections_keep_their_documents_and_a_pattern_without_a_match_is_reported()
+    public async Task Excluded_collections_keep_their_documents_even_if_they_come_later()
     {
         await using var tests = new TestSeries<WithExclusions>(() => new());
         var fixture = tests.Fixture;
@@ -147,7 +147,7 @@ public sealed class ResetTests
             await Shop.SendAsync(fixture.Running, """POST /_db/jobs/_api/document/queue {"_key":"due"}""");
         });
 
-        Assert.Contains("ExcludeFromReset has 'jobs.*', which nothing", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("ExcludeFromReset has", output, StringComparison.Ordinal);
         await AssertSeededOrdersAsync(fixture.Server);
         await Shop.SendAsync(fixture.Running, "GET /_db/shop/_api/document/locks/held");
         await Shop.SendAsync(fixture.Running, "GET /_db/jobs/_api/document/queue/due");

@@ -37,6 +37,7 @@ public sealed class RecordingTests
             string.Join('\n', sent).Replace(coordinator.Instance.Name, "", StringComparison.Ordinal));
         Assert.Equal([2, 2], sent.Where(Requests.Containing("milk")).Select(entry => entry.RowCount));
         sent.AssertNothingLeftOpen();
+        Assert.Matches("named 'carts'", Assert.Throws<RequestAssertionException>(() => sent.Where(Requests.Reading("carts"))).Message);
 
         await coordinator.InsertAsync("orders", new JsonObject { ["note"] = new string('x', 600_000) });
         await coordinator.InsertAsync("orders", new JsonObject());

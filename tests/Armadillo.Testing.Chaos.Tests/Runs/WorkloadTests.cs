@@ -56,6 +56,30 @@ public sealed class WorkloadTests(Nodes nodes) : IClassFixture<Nodes>
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_failed_assertion_in_an_operation_fails_the_run(bool isAfterTimeout)
+    {
+        var chaos = Chaos.On(nodes.Topology).With(Do("nothing", () => { })).Run(Workload.Set(AddAsync, _store.ReadSetAsync), clients: 1);
+        var options = Quick with { HadNoEffect = _ => true, OperationTimeout = TimeSpan.FromMilliseconds(200) };
+
+        var failure = await Assert.ThrowsAsync<Xunit.Sdk.FailException>(() => chaos.CheckAsync(Once, options));
+
+        Assert.Equal("The checksum is wrong.", failure.Message);
+
+        async Task AddAsync(ChaosClient client, string set, string value, CancellationToken token)
+        {
+            if (value == "2")
+            {
+                await Task.Delay(isAfterTimeout ? -1 : 0, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                Assert.Fail("The checksum is wrong.");
+            }
+
+            await _store.AddAsync(client, set, value, token);
+        }
+    }
+
     [Fact]
     public async Task An_operation_that_blocks_and_ignores_its_token_is_given_up()
     {

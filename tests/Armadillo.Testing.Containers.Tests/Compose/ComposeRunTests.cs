@@ -56,8 +56,7 @@ public sealed class ComposeRunTests : ContainerTest
         await topology.WaitAsync(Condition.LogLine("PONG"), topology["beside"], TimeSpan.FromSeconds(20));
         await topology.WaitAsync(Condition.LogLine("^both$"), topology["client"], TimeSpan.FromSeconds(20));
 
-        // Its health check is that of the image, which has none, so the start has not waited for the port.
-        await topology.WaitAsync(Condition.Tcp(), topology["store-2"], TimeSpan.FromSeconds(20));
+        // Its health check is that of the image, which has none, so the start has waited for the port.
         Assert.Equal("+PONG", await AskRedisAsync(topology["store-2"].Address, "PING"));
         Assert.Equal(InstanceState.Running, topology["shell"].State);
 

@@ -39,7 +39,7 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Beside_a_worker_only_a_connection_that_stays_in_use_gets_a_warning(bool isKept)
+    public async Task Beside_a_worker_only_a_connection_that_stays_in_use_fails_the_check_for_leaks(bool isKept)
     {
         await using var source = NpgsqlDataSource.Create(database.ConnectionString);
         await using var kept = source.CreateConnection();
@@ -56,9 +56,9 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
             });
         });
 
-        sent.AssertNothingLeftOpen();
-        Assert.Equal(
-            isKept, sent.Parsed.RecordedAction.Warnings.Printed.Any(text => text.Contains("worker may hold", StringComparison.Ordinal)));
+        sent.AssertNoTransactionLeftOpen();
+        var message = Record.Exception(sent.AssertNothingLeftOpen)?.Message ?? "";
+        Assert.Matches(isKept ? "worker may hold.*AssertNoTransactionLeftOpen" : "^$", message);
     }
 
     [Fact]

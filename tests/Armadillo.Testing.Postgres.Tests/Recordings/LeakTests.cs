@@ -5,7 +5,7 @@ using static Armadillo.Testing.Postgres.Tests.FailurePoints.ObservedBank;
 
 namespace Armadillo.Testing.Postgres.Tests.Recordings;
 
-public sealed class LeakTests(TestDatabase database) : IClassFixture<StrictShop>
+public sealed class LeakTests(StrictShop shop, TestDatabase database) : IClassFixture<StrictShop>
 {
     [Fact]
     public async Task Only_the_action_that_has_begun_a_transaction_has_left_it_open()
@@ -39,15 +39,29 @@ public sealed class LeakTests(TestDatabase database) : IClassFixture<StrictShop>
     }
 
     [Fact]
-    public async Task A_connection_of_a_pool_with_a_name_gets_a_warning()
+    public async Task A_pool_with_a_name_fails_only_while_its_connection_is_in_use()
     {
         await using var source = new NpgsqlDataSourceBuilder(database.ConnectionString) { Name = "shop" }.Build();
         await using var connection = source.CreateConnection();
 
-        var sent = await database.RecordRequestsAsync(connection.OpenAsync);
-        sent.AssertNothingLeftOpen();
+        var leaked = await database.RecordRequestsAsync(connection.OpenAsync);
+        var returned = await database.RecordRequestsAsync(connection.CloseAsync);
 
-        Assert.Contains("a pool whose name", Assert.Single(sent.Parsed.RecordedAction.Warnings.Printed), StringComparison.Ordinal);
+        var failure = Assert.Throws<RequestAssertionException>(leaked.AssertNothingLeftOpen);
+        Assert.Contains("a pool whose name", failure.Message, StringComparison.Ordinal);
+        returned.AssertNothingLeftOpen();
+    }
+
+    [Fact]
+    public async Task A_pool_with_a_name_for_another_database_causes_no_doubt()
+    {
+        await using var other = await shop.CreateDatabaseAsync();
+        await using var source = new NpgsqlDataSourceBuilder(other.ConnectionString) { Name = "reports" }.Build();
+        await using var connection = source.CreateConnection();
+
+        var sent = await database.RecordRequestsAsync(() => Task.WhenAll(connection.OpenAsync(), database.ExecuteAsync(Order)));
+
+        sent.AssertNothingLeftOpen();
     }
 
     [Fact]

@@ -1,4 +1,6 @@
+using Armadillo.Testing.Links;
 using Armadillo.Testing.Postgres.Tests.FailurePoints;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Recordings;
 using Armadillo.Testing.RequestFailures;
 using Npgsql;
@@ -24,18 +26,23 @@ public sealed class OmissionTests(StrictShop shop, TestDatabase database) : ICla
         Task DelegateAsync() => worker.RunAsync(() => database.ExecuteAsync(Order));
     }
 
-    [Fact]
-    public async Task A_recording_warns_of_a_server_whose_statements_were_all_background_work()
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(0, false)]
+    public async Task A_server_that_only_a_worker_has_used_causes_a_doubt_unless_its_polls_were_empty(int rowCount, bool isDoubted)
     {
         var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync(Order));
+        var observed = new ObservedRequest("reports", database: null, new ProtocolRequest(RequestKind.Read, "SELECT"), size: 1)
+        {
+            RoundTrip = new object(),
+            Response = new ProtocolResponse("ok") { RowCount = rowCount },
+        };
         var omissions = new Omissions();
-        omissions.AddBackgroundWork("postgres", statementCount: 3);
-        omissions.AddBackgroundWork("reports", statementCount: 3);
 
-        var doubt = Assert.Single(omissions.ListDoubts([.. sent], allowsEmpty: false));
+        omissions.AddBackgroundWork(observed, [new RequestStatement(StatementOperation.Read)]);
 
-        Assert.Contains("nothing for reports", doubt.Text, StringComparison.Ordinal);
-        Assert.Empty(omissions.ListDoubts([.. sent], allowsEmpty: true));
+        Assert.Equal(isDoubted, omissions.ListRequests([.. sent], allowsEmpty: false).Any());
+        Assert.Empty(omissions.ListRequests([.. sent], allowsEmpty: true));
     }
 
     [Fact]
@@ -60,25 +67,28 @@ public sealed class OmissionTests(StrictShop shop, TestDatabase database) : ICla
         var sent = await database.RecordRequestsAsync(command.ExecuteScalarAsync);
 
         Assert.Equal(Query, Assert.Single(sent.Where(Requests.Reading())).Text);
-        Assert.DoesNotContain(sent.Parsed.Doubts, doubt => doubt.Text.Contains("driver", StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task A_lookup_of_procedures_without_a_call_is_named()
+    public async Task A_lookup_of_procedures_without_a_call_stays_in()
     {
         var sent = await database.RecordRequestsAsync(() => database.ExecuteAsync("SELECT 1 FROM information_schema.routines LIMIT 1"));
 
-        Assert.Contains(sent.Parsed.Doubts, doubt => doubt.Text.Contains("information_schema.routines", StringComparison.Ordinal));
+        sent.AssertExactly(1);
     }
 
     [Fact]
-    public async Task A_recording_warns_if_some_of_its_statements_went_elsewhere()
+    public async Task Statements_that_went_elsewhere_fail_the_assertions_that_would_count_them()
     {
         await using var other = await shop.CreateDatabaseAsync();
 
-        var sent = await database.RecordRequestsAsync(() => Task.WhenAll(database.ExecuteAsync(Order), other.ExecuteAsync(Order)));
+        var sent = await database.RecordRequestsAsync(
+            () => Task.WhenAll(database.ExecuteAsync(Order), other.ExecuteAsync("SELECT * FROM orders")));
 
-        sent.AssertExactly(1);
-        Assert.Contains(sent.Parsed.RecordedAction.Warnings.Printed, warning => warning.Contains(other.Name, StringComparison.Ordinal));
+        Assert.Contains(other.Name, Assert.Throws<RequestAssertionException>(() => sent.AssertAtMost(1)).Message, StringComparison.Ordinal);
+        Assert.Throws<RequestAssertionException>(() => sent.Where(Requests.Reading("orders")));
+        Assert.Contains(other.Name, sent.ToString(), StringComparison.Ordinal);
+        sent.AssertExactly(1, Requests.Writing("orders"));
+        sent.Except(Requests.Reading()).AssertExactly(1);
     }
 }

@@ -30,7 +30,7 @@ public sealed class PoolerTests(PoolerTests.Pooled bank, TestDatabase database) 
         Assert.Contains("has Options, which PgBouncer ignores", SpecFixture.ReadWarnings(bank.Topology), StringComparison.Ordinal);
     }
 
-    /// <summary>Beside the application of another class, a leak behind the pooler would get only a warning.</summary>
+    /// <summary>Beside the application of another class, a leak behind the pooler could be that of a worker.</summary>
     [ObserveConnections]
     public sealed class Pooled : PostgresFixture
     {

@@ -3,12 +3,16 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Armadillo.Testing.Tests.Processes;
 
 namespace Armadillo.Testing.Tests.FailurePoints;
 
 /// <summary>An HTTP stub without links, which responds to everything with <c>ok</c> and remembers what it has got.</summary>
 internal class Stub : SystemFixture
 {
+    /// <summary>A request to this path gets its response when <see cref="Received"/> has been cleared.</summary>
+    public const string SlowPath = "/slow";
+
     public Stub()
         : base(new CallbackServerSpec("stub", StartStubAsync))
     {
@@ -67,6 +71,11 @@ internal class Stub : SystemFixture
             }
 
             received.Enqueue(startLine.Split(' ')[1]);
+            if (startLine.Split(' ')[1] == SlowPath)
+            {
+                await Workbench.WaitUntilAsync(() => received.IsEmpty, "the test should release the response");
+            }
+
             await client.GetStream().WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"u8.ToArray());
         }
     }

@@ -117,11 +117,33 @@ public sealed class BypassTests : IAsyncLifetime
     });
 
     [Fact]
-    public async Task A_partition_of_silent_instances_is_mentioned_and_does_not_fail_the_test()
+    public async Task A_fault_between_instances_that_have_never_talked_fails_the_test()
     {
-        var output = await _series.RunAsync(async () => await Topology.Faults.PartitionAsync([Echo], [Learner]));
+        var (_, problems) = await _series.TryRunAsync(
+            async () =>
+            {
+                await Topology.WaitAsync(Linked.NewLogLine("answer"), Linked, TimeSpan.FromMinutes(1));
+                await Topology.Faults.PartitionAsync([Echo], [Learner]);
+                await Topology.Faults.BlockAsync(from: Echo, to: Linked);
+            },
+            [_series.Fixture]);
 
-        Assert.Contains("The partition of echo from learner had no effect.", output, StringComparison.Ordinal);
+        Assert.Equal(2, problems.Count);
+        Assert.All(problems, problem => Assert.Matches("have not connected to each other.*AllowNoEffect", problem.Message));
+    }
+
+    [Fact]
+    public async Task A_partition_of_instances_that_have_talked_earlier_is_only_mentioned()
+    {
+        var output = await _series.RunAsync(async () =>
+        {
+            await Topology.WaitAsync(Linked.NewLogLine("answer"), Linked, TimeSpan.FromMinutes(1));
+            await Linked.KillAsync();
+            await Workbench.WaitUntilAsync(() => Topology.Parts.Links!.ConnectionCount == 0, "the connection should close");
+            await Topology.Faults.PartitionAsync([Echo], [Linked]);
+        });
+
+        Assert.Contains("The partition of echo from linked had no effect.", output, StringComparison.Ordinal);
     }
 
     private async Task TellAsync(int port)

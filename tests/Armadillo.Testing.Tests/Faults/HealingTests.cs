@@ -114,7 +114,7 @@ public sealed class HealingTests
         {
             var faults = system.Topology.Faults;
             await faults.PartitionAsync([system["app"]], [system["echo"]]);
-            var unrelated = await faults.PartitionAsync([system["files"]], [system["echo"]]);
+            var unrelated = (await faults.PartitionAsync([system["files"]], [system["echo"]])).AllowNoEffect();
             var kill = await faults.KillAsync(system["app"]);
 
             await kill.HealAsync();

@@ -158,6 +158,41 @@ public sealed class ActivityHistoryTests
         Assert.Equal(roundEnds.Length - 1, verdicts.IndexOf(IdleVerdict.Idle));
     }
 
+    [Theory]
+    [InlineData(40_000, true, 40_300)]
+    [InlineData(100_000, false, 62_325)]
+    public void A_start_waits_longer_for_a_seed_and_never_ends_in_the_middle_of_one(int seedEnd, bool isIdle, int end)
+    {
+        var growing = Run(_startup, (sample, now) =>
+        {
+            sample.AddProgress("the rows", $"{Math.Min(now, seedEnd)}");
+            sample.AddSize("table orders", Math.Min(now, seedEnd), "orders");
+        });
+        var uncommitted = Run(_startup, (sample, now) =>
+        {
+            if (now <= seedEnd)
+            {
+                sample.AddPendingWrites("a transaction is open");
+            }
+        });
+
+        var expected = (isIdle ? IdleVerdict.Idle : IdleVerdict.StillGrowing, end);
+        Assert.Equal(expected, (growing.Verdict, growing.End));
+        Assert.Equal(expected, (uncommitted.Verdict, uncommitted.End));
+    }
+
+    [Fact]
+    public void Rows_that_come_and_go_are_no_seed()
+    {
+        var wait = Run(_startup, (sample, now) =>
+        {
+            sample.AddProgress("the written rows", $"{now}");
+            sample.AddSize("table locks", now / RoundLength % 3, "locks");
+        });
+
+        Assert.Equal((IdleVerdict.TimedOut, 16_225), (wait.Verdict, wait.End));
+    }
+
     private static void Write(ActivitySample sample, string table, bool isWritten)
     {
         if (isWritten)

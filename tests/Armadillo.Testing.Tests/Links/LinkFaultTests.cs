@@ -63,7 +63,7 @@ public sealed class LinkFaultTests : IAsyncLifetime
         await using var topology = await StartAsync("", addSecondCaller: true);
         var (caller, other) = (topology["caller"], topology["other"]);
         await WaitForLineAsync(topology, caller, "answer 1");
-        await using var back = await topology.Faults.BlockAsync(from: topology["server"], to: caller);
+        await using var back = (await topology.Faults.BlockAsync(from: topology["server"], to: caller)).AllowNoEffect();
         await WaitForLineAsync(topology, caller, string.Create(CultureInfo.InvariantCulture, $"answer {GetLastNumber(caller, "asked") + 5}"));
 
         await using var forth = await topology.Faults.BlockAsync(from: caller, to: topology["server"]);
@@ -139,7 +139,7 @@ public sealed class LinkFaultTests : IAsyncLifetime
     {
         await using var topology = await StartAsync("");
         var fault = await topology.Faults.PartitionAsync([topology["server"]], [topology["caller"]]);
-        var delay = await topology.Faults.DelayAsync(topology["server"], topology["caller"], TimeSpan.FromSeconds(1.5));
+        var delay = (await topology.Faults.DelayAsync(topology["server"], topology["caller"], TimeSpan.FromSeconds(1.5))).AllowNoEffect();
         await delay.DisposeAsync();
         await delay.HealAsync();
 

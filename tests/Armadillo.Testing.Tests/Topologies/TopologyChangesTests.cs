@@ -181,7 +181,7 @@ public sealed class TopologyChangesTests : IAsyncLifetime
         await using var topology = await _container.Starter.StartAsync(Topology(Sleeper("first")) with { AllowLinkFaults = true });
         var added = await topology.AddInstanceAsync(Sleeper("second"));
 
-        await using (await topology.Faults.IsolateAsync(added))
+        await using ((await topology.Faults.IsolateAsync(added)).AllowNoEffect())
         {
             Assert.Single(topology.Faults.Active);
         }

@@ -78,7 +78,11 @@ internal interface IServerProcess
 /// <summary>Result of a short command.</summary>
 /// <param name="ExitCode">Its exit code.</param>
 /// <param name="Output">Standard output followed by standard error.</param>
-internal sealed record CommandResult(int ExitCode, string Output);
+internal sealed record CommandResult(int ExitCode, string Output)
+{
+    /// <summary>The result of the health check of an image that has none.</summary>
+    public static CommandResult NoHealthCheck { get; } = new(0, "the image has no health check");
+}
 
 /// <summary>Identifies a process by PID and start time, because the kernel reuses PIDs.</summary>
 /// <param name="Pid">The process ID.</param>

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.Readiness;
 
-/// <summary>Runs a command. An empty one in a container is the health check of its image.</summary>
+/// <summary>Runs a command. An empty one in a container is the health check of its image, or else a check of its port.</summary>
 internal sealed class CommandCondition(string program, IReadOnlyList<string> arguments, Regex? outputPattern, bool isInContainer) : Condition
 {
     private const int MaxExcerptLength = 160;
@@ -16,7 +16,13 @@ internal sealed class CommandCondition(string program, IReadOnlyList<string> arg
         var command = new InstanceCommand(program, arguments, context.Target, isInContainer);
         return new SimpleProbe(async token =>
         {
-            var (exitCode, text) = await command.RunAsync(token).ConfigureAwait(false);
+            var result = await command.RunAsync(token).ConfigureAwait(false);
+            if (result == CommandResult.NoHealthCheck && context.Target.HasTcpPort)
+            {
+                return await ConnectAsync(context, token).ConfigureAwait(false);
+            }
+
+            var (exitCode, text) = result;
             var isMet = exitCode == 0 && outputPattern?.IsMatch(text) != false;
             var shownText = context.Target.Log.HideSecrets(text);
             var output = SimpleProbe.Excerpt(shownText, MaxExcerptLength) is { Length: > 0 } excerpt ? excerpt : "none";

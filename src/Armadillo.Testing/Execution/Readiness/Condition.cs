@@ -118,7 +118,8 @@ public abstract class Condition
     /// <inheritdoc/>
     public override string ToString() => Description;
 
-    private static async ValueTask<(bool IsMet, string Detail)> ConnectAsync(ConditionContext context, CancellationToken cancellationToken)
+    private protected static async ValueTask<(bool IsMet, string Detail)> ConnectAsync(
+        ConditionContext context, CancellationToken cancellationToken)
     {
         var endpoint = context.Target.Endpoint ?? throw new InvalidOperationException($"{context.Target.Name} has no port to connect to.");
         using var client = new TcpClient { NoDelay = true };

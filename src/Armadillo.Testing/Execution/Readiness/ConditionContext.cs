@@ -77,6 +77,9 @@ public interface IInstanceInfo
     /// <summary>The port where it listens in its container; that of <see cref="Endpoint"/> for a process.</summary>
     internal int? ContainerPort => Endpoint?.Port;
 
+    /// <summary>Whether <see cref="Endpoint"/> is a TCP port.</summary>
+    internal bool HasTcpPort => Endpoint is not null;
+
     /// <summary>Whether the server itself accepted a connection to its port, not a proxy in front of its container.</summary>
     internal ValueTask<bool> HasAcceptedAsync(Socket connection, CancellationToken cancellationToken) => ValueTask.FromResult(true);
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Callbacks;
+
 namespace Armadillo.Testing.Plans;
 
 /// <summary>
@@ -6,11 +8,17 @@ namespace Armadillo.Testing.Plans;
 /// </summary>
 internal static class SharedNetwork
 {
-    /// <summary>Completes a sentence about containers that do not use links.</summary>
-    public const string Reason =
-        "containers that are not on this machine's network, as with Docker Desktop, cannot reach the links in the test process";
+    private const string Remedy = "Install the servers, or use a container engine on a Linux host.";
 
-    public const string Remedy = "Install the servers, or use a container engine on a Linux host.";
+    /// <summary>Returns the doubt about something that needs links, and cannot have them.</summary>
+    /// <param name="missed">Says what it would miss, without a period.</param>
+    /// <param name="alternative">A further sentence with a remedy; empty for none.</param>
+    public static Doubt CreateDoubt(string missed, string alternative = "") => new(
+        $"{missed}: containers that are not on this machine's network, as with Docker Desktop, cannot reach the links in the test process.",
+        $"{Remedy} {alternative}".TrimEnd())
+    {
+        IsOfMachine = true,
+    };
 
     /// <summary>Returns whether a container joins the shared network of its topology.</summary>
     public static bool Contains(ContainerSpec? container, bool hasHostNetwork) => container?.Network switch
@@ -28,10 +36,6 @@ internal static class SharedNetwork
             other.Name != instance.Name && Contains(other.Container, hasHostNetwork)
             && (IsInPart(part, other.Name) || RefersTo(instance, other) || RefersTo(other, instance)));
     }
-
-    /// <summary>Returns whether a container is an application that gets a server from a placeholder. The tests may not need it.</summary>
-    public static bool MayBeIdle(InstancePlan caller, InstancePlan server) =>
-        caller.Spec.CreateProtocol is null && RefersTo(caller.Spec, server.Spec);
 
     /// <summary>Returns the context with the addresses that work for its instance.</summary>
     public static PlanContext GetView(PlanContext context)
@@ -79,35 +83,31 @@ internal static class SharedNetwork
         return mayBeLeaderOfEntryPoints || InstanceConfiguration.ListNumbers(server.Access.Values).Contains(server.Allocation.Port);
     }
 
-    /// <summary>Skips the test if requests of clients reach a server without passing a link that is watched.</summary>
+    /// <summary>Returns the clients whose requests reach a server without passing a link that is watched.</summary>
     /// <param name="spec">The topology.</param>
     /// <param name="instances">Its instances, except for those that have completed.</param>
     /// <param name="server">The server.</param>
     /// <param name="watch">What needs to see the requests.</param>
-    /// <returns>A warning if the container of an application has the direct port, which it may never use; otherwise null.</returns>
-    public static string? SkipIfClientsAreUnseen(
+    public static IEnumerable<Doubt> FindUnseenClients(
         TopologySpec spec, IEnumerable<InstancePlan> instances, InstancePlan server, RequestWatch watch)
     {
+        var missed = $"{watch.Subject} would miss the requests to {server.Spec.Name} from";
         if (IsAdvertisedToTests(server))
         {
-            throw CreateSkip("drivers, which follow the direct addresses that it advertises", Remedy);
+            yield return CreateDoubt($"{missed} drivers, which follow the direct addresses that it advertises");
         }
 
-        var callers = FindDirectCallers(spec, instances, server);
-        var applications = callers.FindAll(caller => caller.Spec.CreateProtocol is null);
-        if (!watch.CoversAllServers && callers.Except(applications).FirstOrDefault(IsProxy) is { Spec.Name: var proxy })
+        foreach (var caller in FindDirectCallers(spec, instances, server).Select(caller => caller.Spec))
         {
-            throw CreateSkip(proxy, $"{Remedy} Or select the requests to the server that the client connects to.");
+            if (caller.CreateProtocol is null)
+            {
+                yield return CreateDoubt($"{missed} {caller.Name}");
+            }
+            else if (!watch.CoversAllServers && MayForward(spec, caller, server.Spec))
+            {
+                yield return CreateDoubt($"{missed} {caller.Name}", "Or select the requests to the server that the client connects to.");
+            }
         }
-
-        return applications is [var other, ..] ? Describe("misses any", other.Spec.Name, Remedy) : null;
-
-        bool IsProxy(InstancePlan caller) => MayForward(spec, caller.Spec, server.Spec);
-
-        TestSkippedException CreateSkip(string client, string remedy) => new(Describe("would miss the", client, remedy));
-
-        string Describe(string verb, string client, string remedy) =>
-            $"{watch.Subject} {verb} requests to {server.Spec.Name} from {client}: {Reason}. {remedy}";
     }
 
     /// <summary>Names each container of the network that gets the loopback address of a process. It may never use that address.</summary>
@@ -140,7 +140,8 @@ internal static class SharedNetwork
     private static bool MayForward(TopologySpec spec, InstanceSpec caller, InstanceSpec server) =>
         IsInPart(FindPart(spec, server.Name), caller.Name) && (server.LeaderGroup is null || caller.LeaderGroup != server.LeaderGroup);
 
-    private static bool HasUnreachableLinks(InstancePlan server) => server.Allocation is { IsInSharedNetwork: true, HasPeerLinks: true };
+    private static bool HasUnreachableLinks(InstancePlan server) =>
+        server.Allocation is { IsInSharedNetwork: true, HasPeerLinks: true, Ports.Count: > 0 };
 
     private static InstanceAllocation WithoutPeerLinks(InstanceAllocation instance) =>
         instance is { IsInSharedNetwork: true, HasPeerLinks: true }

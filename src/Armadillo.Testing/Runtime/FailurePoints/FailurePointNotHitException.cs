@@ -1,10 +1,17 @@
 namespace Armadillo.Testing.FailurePoints;
 
-/// <summary>The exception that is thrown when a failure point that a test set never triggered, or less often than its count.</summary>
+/// <summary>
+/// The exception that is thrown when a failure point that a test set never triggered, less often than its count, or only for other work.
+/// </summary>
 public sealed class FailurePointNotHitException : Exception
 {
     internal FailurePointNotHitException(ActiveFailurePoint point)
         : base(Describe(point))
+    {
+    }
+
+    internal FailurePointNotHitException(string message)
+        : base(message)
     {
     }
 

@@ -89,8 +89,8 @@ public sealed class FailurePointSet
     /// test process. Background work is left alone, and the point is cleared afterwards.
     /// </summary>
     /// <remarks>
-    /// Other processes and some drivers do not show their callers. All their requests during the action can hit the point, and such a hit
-    /// is reported on the console.
+    /// Other processes and some drivers do not show their callers. All their requests during the action can hit the point, and the test
+    /// fails if the idle system repeats the request that has hit it.
     /// </remarks>
     /// <param name="requests">The requests, for example <c>Requests.Commit</c>.</param>
     /// <param name="fail">What happens to them, as for <see cref="SetAsync(Requests, Fail, CancellationToken)"/>.</param>

@@ -22,6 +22,9 @@ internal sealed class HitCounter(Fail fail)
 
     public int Hits => Volatile.Read(ref _hitCount);
 
+    /// <summary>Whether the next caller uses up one of the skips, or one of a limited number of hits.</summary>
+    public bool IsCounting => Passes < fail.Skips || (fail.Limit != int.MaxValue && Claims < fail.Limit);
+
     /// <summary>Notes a caller, and returns whether the point acts on it.</summary>
     public bool TryClaim()
     {

@@ -15,11 +15,11 @@ internal sealed class AppliedLinkFault(LinkFault fault, TopologyLinks links, Byp
     public override Task FirstEffect => fault.FirstEffect;
 
     /// <summary>
-    /// Whether it cuts or delays whole links between instances. That is a fact even while the instances have nothing to say.
+    /// Whether it cuts or delays whole links between instances. If they use such a link, that is a fact even while they are silent.
     /// </summary>
     public bool IsBetweenInstances { get; init; }
 
-    public override bool NeedsEffect => !IsBetweenInstances;
+    public override bool NeedsEffect => !IsBetweenInstances || !bypasses.MayHaveConnected();
 
     public override string? Bypass => fault.Bypass;
 
@@ -29,7 +29,10 @@ internal sealed class AppliedLinkFault(LinkFault fault, TopologyLinks links, Byp
         {
             if (IsBetweenInstances)
             {
-                return "The instances sent nothing to each other meanwhile; WaitForEffectAsync waits until they do.";
+                return NeedsEffect
+                    ? "These instances have not connected to each other since their start. BlockAsync and DelayAsync take the instance "
+                        + "that opens the connections first."
+                    : "The instances sent nothing to each other meanwhile; WaitForEffectAsync waits until they do.";
             }
 
             var hint = "Check that the code under test uses the server while the fault lasts, and that it connects with the server's "

@@ -5,7 +5,7 @@ using Armadillo.Testing.Plans;
 namespace Armadillo.Testing.Faults;
 
 /// <summary>Finds traffic between instances that a fault should affect, but that does not go through a link.</summary>
-internal sealed class BypassSearch(IReadOnlyList<Instance> instances, TopologyLinks links, LinkScope scope)
+internal sealed class BypassSearch(TopologySpec spec, IReadOnlyList<Instance> instances, TopologyLinks links, LinkScope scope)
 {
     /// <summary>Looks at how the instances are set up, which also shows connections that are too brief to be seen.</summary>
     /// <returns>The two instances and the remedy; null when there is no sign of such traffic.</returns>
@@ -36,7 +36,27 @@ internal sealed class BypassSearch(IReadOnlyList<Instance> instances, TopologyLi
             .FirstOrDefault();
     }
 
+    /// <summary>Returns whether any instance in scope has ever connected to its server there, or may have.</summary>
+    /// <remarks>Callers are looked up only during a fault. An unknown one may be any instance that can know the server's address.</remarks>
+    public bool MayHaveConnected() => links.ListUsedRoutes() is not { } used
+        || scope.Routes.Any(route => used.Contains(route) || (used.Contains(route with { From = null }) && MayKnowAddress(route)));
+
     private static bool IsInOwnNetwork(Instance instance) => instance.Plan.Allocation.IsInOwnNetwork;
+
+    /// <summary>The servers of one deployment learn each other's addresses while they run.</summary>
+    private bool MayKnowAddress(LinkRoute route)
+    {
+        var caller = instances.FirstOrDefault(instance => instance.Name == route.From?.Name)?.Plan;
+        var server = instances.FirstOrDefault(instance => instance.Name == route.To)?.Plan;
+        return caller is null || server is null || AreInOnePart(caller.Spec.Name, server.Spec.Name)
+            || new InstanceConfiguration(caller).FindPort(server.Allocation.PeerPorts) is not null;
+    }
+
+    /// <summary>An instance that was added later may belong to any part.</summary>
+    private bool AreInOnePart(string one, string other) => (FindPart(one), FindPart(other)) is not ({ } first, { } second)
+        || ReferenceEquals(first, second);
+
+    private TopologySpec? FindPart(string name) => spec.Parts.FirstOrDefault(part => part.Instances.Any(own => own.Name == name));
 
     /// <summary>A number may be something else than a port, so it counts only while nobody has used the link.</summary>
     private string? FindInConfiguration(Instance caller, Instance server)

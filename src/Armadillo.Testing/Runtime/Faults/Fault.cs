@@ -146,7 +146,7 @@ public sealed class Fault : IAsyncDisposable
 
     /// <summary>Returns why a test with this fault must not pass; null when it may.</summary>
     internal IneffectiveFaultException? FindProblem() =>
-        (DescribeBypass() ?? (Applied.NeedsEffect ? DescribeUnexpectedLackOfEffect() : null)) is { } problem ? new(problem) : null;
+        (DescribeBypass() ?? DescribeForbiddenLackOfEffect()) is { } problem ? new(problem) : null;
 
     /// <summary>Returns that it has affected nothing, unless it has or the test allows it.</summary>
     internal string? DescribeUnexpectedLackOfEffect() => !_allowsNoEffect && DescribeMissingEffect() is { } text
@@ -157,6 +157,8 @@ public sealed class Fault : IAsyncDisposable
     internal Exception? DescribeHealFailure() => HealFailure is null or InstanceCrashedException
         ? null
         : new InvalidOperationException($"The {_description} could not be healed: {HealFailure.Message}", HealFailure);
+
+    private string? DescribeForbiddenLackOfEffect() => DescribeUnexpectedLackOfEffect() is { } text && Applied.NeedsEffect ? text : null;
 
     private string? DescribeBypass() => Applied.Bypass is { } bypass ? $"Traffic went around the {_description}: {bypass}." : null;
 

@@ -13,9 +13,6 @@ internal sealed record FaultHost(
     InstanceHost InstanceHost,
     Func<Condition, TimeSpan, CancellationToken, Task> WaitAsync)
 {
-    /// <summary>Adds a warning to the timeline, and shows it on the console.</summary>
-    public required Action<string> Warn { get; init; }
-
     public EventLog Events => InstanceHost.Events;
 
     public static string JoinNames(IEnumerable<Instance> instances) => string.Join(", ", instances.Select(instance => instance.Name));

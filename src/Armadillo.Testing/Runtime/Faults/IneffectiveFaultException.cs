@@ -11,7 +11,8 @@ namespace Armadillo.Testing;
 /// <c>fault.AllowNoEffect()</c></description>
 /// </item>
 /// <item>
-/// <term>A fault between instances affects nothing, because they were silent</term> <description>the test output says so</description>
+/// <term>A fault between instances affects nothing</term> <description>the same if they have never connected to each other. If they were
+/// only silent, the test output says so</description>
 /// </item>
 /// <item>
 /// <term>Two instances reach each other without their link</term> <description><c>IneffectiveFaultException</c> names both and the fix; it

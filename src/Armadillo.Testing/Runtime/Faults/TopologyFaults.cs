@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.Faults;
@@ -126,7 +127,7 @@ internal sealed partial class TopologyFaults : IFaults
             Successor = request.Successor,
             OnFirstEffect = connection => _host.Events.Append(new LinkFaultTookEffect(description, connection)),
         };
-        var applied = new AppliedLinkFault(fault, links, new BypassSearch(_host.Instances, links, request.Scope), _host.Events)
+        var applied = new AppliedLinkFault(fault, links, new BypassSearch(_host.Spec, _host.Instances, links, request.Scope), _host.Events)
         {
             IsBetweenInstances = request.IsBetweenInstances,
         };
@@ -287,7 +288,7 @@ internal sealed partial class TopologyFaults : IFaults
             $"The instances of topology '{_host.Spec.Name}' are reached directly, so their connections cannot be disturbed. Ask for "
             + "IFaults in the constructor of the test class, put [AllowLinkFaults] on the class of the fixture, or set the property "
             + "AllowLinkFaults of its spec to true.");
-        SharedNetworkFaults.SkipIfUnreachable(_host, request, _host.Warn);
+        Doubt.ThrowIfAny(SharedNetworkFaults.FindUnreachable(_host, request).Take(1), static text => new IneffectiveFaultException(text));
         if (!TopologyLinks.CanIdentifyCallers && request.Scope.Routes.Any(route => route.From is { IsInstance: true }))
         {
             throw new TestSkippedException(

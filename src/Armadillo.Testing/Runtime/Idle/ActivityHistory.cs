@@ -11,6 +11,7 @@ internal sealed class ActivityHistory(IdleRules rules)
     private readonly Dictionary<string, Move> _moves = [];
     private readonly Dictionary<string, Repetition> _repetitions = [];
     private readonly HashSet<string> _newHeartbeats = [];
+    private readonly DataGrowth _growth = new(rules.LongestBeatInterval);
     private TimeSpan _lastProgress;
     private TimeSpan _lastMove;
 
@@ -37,6 +38,7 @@ internal sealed class ActivityHistory(IdleRules rules)
             _cpuWaitOfRound = sample.CpuWait;
         }
 
+        _growth.Add(source, sample, now);
         foreach (var pending in sample.Pending)
         {
             RecordProgress(new Move($"{source}: {pending}", now));
@@ -57,9 +59,10 @@ internal sealed class ActivityHistory(IdleRules rules)
                 continue;
             }
 
-            if (mark.Kind == ActivityMarkKind.Recurring)
+            if (mark.Kind is ActivityMarkKind.Recurring or ActivityMarkKind.Traffic)
             {
-                RecordRepetition(new Move($"{source}: {mark.Name}", now) { Exclusion = mark.Exclusion }, mark.Kind);
+                var isTraffic = mark.Kind == ActivityMarkKind.Traffic;
+                RecordRepetition(new Move($"{source}: {mark.Name}", now) { Exclusion = mark.Exclusion, IsTraffic = isTraffic }, mark.Kind);
                 continue;
             }
 
@@ -103,6 +106,11 @@ internal sealed class ActivityHistory(IdleRules rules)
         {
             // Only activity makes a wait fail, so a quiet period that has begun in time may always end.
             _quietRounds = 0;
+            if (rules.IsStartup && ListGrowth().Count > 0)
+            {
+                return rules.IsTooLateForSeed(_lastMove - _cpuWait) ? IdleVerdict.StillGrowing : IdleVerdict.Undecided;
+            }
+
             return rules.IsTooLate(_lastMove - _cpuWait) ? IdleVerdict.TimedOut : IdleVerdict.Undecided;
         }
 
@@ -118,6 +126,9 @@ internal sealed class ActivityHistory(IdleRules rules)
         .. _moves.Values.Where(move => _lastMove - move.Time <= rules.QuietPeriod)
             .OrderByDescending(move => move.Time).DistinctBy(move => move.Exclusion ?? move.Name).Take(MaxReportedMoves),
     ];
+
+    /// <summary>Returns what was still growing when the last thing moved.</summary>
+    public List<Move> ListGrowth() => [.. _growth.ListAt(_lastMove).Take(MaxReportedMoves)];
 
     private void RecordProgress(Move move)
     {
@@ -165,6 +176,9 @@ internal enum IdleVerdict
     Undecided,
     Idle,
     TimedOut,
+
+    /// <summary>A start has written ever more data for as long as a seed may take.</summary>
+    StillGrowing,
 }
 
 /// <summary>Something that has kept a system from being idle.</summary>
@@ -176,4 +190,7 @@ internal sealed record Move(string Name, TimeSpan Time)
     public string? Exclusion { get; init; }
 
     public bool IsComputing { get; init; }
+
+    /// <summary>Whether it is a request to a server without a kit.</summary>
+    public bool IsTraffic { get; init; }
 }

@@ -22,6 +22,11 @@ public sealed class ActivitySample
 
     internal IReadOnlyList<ActivityMark> Marks => _marks;
 
+    internal List<ActivitySize> Sizes { get; } = [];
+
+    /// <summary>Describes writes that have not been committed; null for none.</summary>
+    internal string? PendingWrites { get; private set; }
+
     /// <summary>How long an application has waited for a CPU since the previous sample.</summary>
     internal TimeSpan CpuWait { get; set; }
 
@@ -36,12 +41,20 @@ public sealed class ActivitySample
         _pending.Add(description.ReplaceLineEndings(" "));
     }
 
+    /// <summary>Does the same for writes that have not been committed. No baseline is captured while a seed keeps such work open.</summary>
+    /// <param name="description">For example, <c>a transaction is open in database shop</c>.</param>
+    public void AddPendingWrites(string description)
+    {
+        AddPending(description);
+        PendingWrites = _pending[^1];
+    }
+
     /// <summary>
     /// Adds an open transaction that outlives connections. The system is not idle while there is one, unless a sweep has broken the
     /// connection of its last request.
     /// </summary>
     /// <param name="id">The <c>TransactionId</c> that the kit's protocol reader gives the requests of the transaction.</param>
-    public void AddOpenTransaction(string id) => AddPending(DescribeTransaction(id));
+    public void AddOpenTransaction(string id) => AddPendingWrites(DescribeTransaction(id));
 
     /// <summary>
     /// Adds a value that changes when work gets done, and that a heartbeat leaves alone. Each new value restarts the quiet period.
@@ -53,6 +66,18 @@ public sealed class ActivitySample
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(value);
         _marks.Add(new ActivityMark(name, value, ActivityMarkKind.Progress));
+    }
+
+    /// <summary>
+    /// Adds a number that a seed keeps raising, and that stays low when rows come and go. No baseline is captured while it grows.
+    /// </summary>
+    /// <param name="name">What it describes, for example <c>table orders</c>.</param>
+    /// <param name="count">For example, the number of rows that were written during this wait, and still exist.</param>
+    /// <param name="exclusion">The entry of <c>ExcludeFromReset</c> that would hide it; null when there is none.</param>
+    public void AddSize(string name, long count, string? exclusion)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        Sizes.Add(new ActivitySize(name, count, exclusion));
     }
 
     /// <summary>
@@ -91,6 +116,8 @@ public sealed class ActivitySample
     internal void AddComputing(string application) =>
         _marks.Add(new ActivityMark($"{application} uses the CPU", "", ActivityMarkKind.Computing));
 
+    internal void AddTraffic(string description) => _marks.Add(new ActivityMark(description, "", ActivityMarkKind.Traffic));
+
     internal void RemoveTransaction(string id) => _pending.Remove(DescribeTransaction(id));
 
     private static string DescribeTransaction(string id) => $"transaction {id} is open";
@@ -105,9 +132,14 @@ internal enum ActivityMarkKind
     /// <summary>Has no value; it is in each sample that has seen it.</summary>
     Recurring,
 
+    /// <summary>Like <see cref="Recurring"/>, for a request to a server without a kit.</summary>
+    Traffic,
+
     /// <summary>Has no value; it is in a sample only while an application is busy.</summary>
     Computing,
 }
+
+internal sealed record ActivitySize(string Name, long Count, string? Exclusion);
 
 internal sealed record ActivityMark(string Name, string Value, ActivityMarkKind Kind)
 {

@@ -12,7 +12,7 @@ internal static class IdleAdvice
             return $"If that is housekeeping, add ExcludeFromReset = [{string.Join(", ", names)}] to the server's spec.";
         }
 
-        if (moves.All(move => move.IsComputing))
+        if (moves.All(move => move.IsComputing || move.IsTraffic))
         {
             return "If the application never rests, wait for the result with Topology.WaitForAsync instead.";
         }

@@ -10,6 +10,9 @@ internal sealed record IdleRules(TimeSpan QuietPeriod, TimeSpan Timeout)
     /// <summary>How often something must have happened to count as a heartbeat.</summary>
     public const int MinBeats = 3;
 
+    /// <summary>How many times the timeout a start gets while its data grows.</summary>
+    public const int SeedFactor = 4;
+
     /// <summary>Ends the wait for a start whose application never gets a CPU.</summary>
     public static readonly TimeSpan MaxCpuWait = TimeSpan.FromMinutes(2);
 
@@ -49,4 +52,7 @@ internal sealed record IdleRules(TimeSpan QuietPeriod, TimeSpan Timeout)
         var quietPeriods = IsStartup ? MinBeats + 1 : 1;
         return Timeout != System.Threading.Timeout.InfiniteTimeSpan && time - (QuietPeriod * quietPeriods) > Timeout;
     }
+
+    /// <summary>Returns the same for a start whose data is growing.</summary>
+    public bool IsTooLateForSeed(TimeSpan time) => IsTooLate(time) && time - LongestBeatInterval > Timeout * SeedFactor;
 }

@@ -56,7 +56,8 @@ internal static class IdleWatch
                 var verdict = history.EndRound(roundStart);
                 if (verdict != IdleVerdict.Undecided || request.Deadline.HasPassed)
                 {
-                    return new IdleResult(verdict, history.ListRecentMoves(), history.NewHeartbeats);
+                    var moves = verdict == IdleVerdict.StillGrowing ? history.ListGrowth() : history.ListRecentMoves();
+                    return new IdleResult(verdict, moves, history.NewHeartbeats);
                 }
 
                 await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);

@@ -262,6 +262,8 @@ public sealed class Instance : IInstanceInfo
 
     int? IInstanceInfo.ContainerPort => Plan.Container?.Ports is [var port, ..] ? port.ContainerPort : Endpoint?.Port;
 
+    bool IInstanceInfo.HasTcpPort => Endpoint is not null && Plan.Container?.Ports is not [{ IsUdp: true }, ..];
+
     ValueTask<bool> IInstanceInfo.HasAcceptedAsync(Socket connection, CancellationToken cancellationToken) =>
         _parts.Run?.Process.HasAcceptedAsync(connection, cancellationToken) ?? ValueTask.FromResult(true);
 

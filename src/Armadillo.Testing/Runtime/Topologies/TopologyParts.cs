@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Disks;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Faults;
@@ -62,7 +63,7 @@ internal sealed class TopologyParts : IDisposable
 
         Secrets.AddFiles();
         Links = plan.Spec.AllowLinkFaults ? new TopologyLinks([.. Instances.Select(AsLinkEndpoint)], services.Time) : null;
-        Faults = new TopologyFaults(new FaultHost(plan.Spec, Instances, Host, WaitForFaultAsync) { Warn = Warn }, Links);
+        Faults = new TopologyFaults(new FaultHost(plan.Spec, Instances, Host, WaitForFaultAsync), Links);
         Requests = new RequestLog(Instances);
     }
 
@@ -150,10 +151,8 @@ internal sealed class TopologyParts : IDisposable
     public void SkipIfClientsAreUnseen(Instance server, RequestWatch watch)
     {
         var plans = Instances.Where(instance => !instance.Parts.HasCompleted).Select(instance => instance.Plan);
-        if (SharedNetwork.SkipIfClientsAreUnseen(Plan.Spec, plans, server.Plan, watch) is { } warning)
-        {
-            Warn(warning);
-        }
+        var unseen = SharedNetwork.FindUnseenClients(Plan.Spec, plans, server.Plan, watch);
+        Doubt.ThrowIfAny(unseen.Take(1), static text => new InvalidOperationException(text));
     }
 
     /// <summary>Adds a warning to the timeline, and shows it on the console.</summary>

@@ -43,12 +43,13 @@ public sealed class ResetExclusions
         return false;
     }
 
-    /// <summary>Describes the patterns that match none of the names, for the output of a test.</summary>
+    /// <summary>Describes the entries that match none of the names. One with <c>*</c> may be meant for objects that come later.</summary>
     /// <param name="names">All names of all objects of the baseline.</param>
     /// <returns><see langword="null"/> when each pattern matches something.</returns>
     public string? DescribeUnmatched(IReadOnlyCollection<string> names)
     {
-        var unmatched = _patterns.Where(pattern => !names.Any(name => Matches(name, pattern))).Select(pattern => $"'{pattern}'").ToList();
+        var unmatched = _patterns.Where(pattern => !pattern.Contains('*', StringComparison.Ordinal))
+            .Where(pattern => !names.Any(name => Matches(name, pattern))).Select(pattern => $"'{pattern}'").ToList();
         if (unmatched.Count == 0)
         {
             return null;

@@ -24,9 +24,6 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
     private readonly List<FailedStart> _failures = [];
     private readonly HashSet<Type> _startedTypes = [];
 
-    /// <summary>The fixtures whose application has got a second start, and has not started since.</summary>
-    private readonly HashSet<Type> _retriedTypes = [];
-
     /// <summary>The code that has got an exception from the start of a fixture, and the type of that fixture.</summary>
     private readonly HashSet<(object Caller, Type Fixture)> _informed = [];
 
@@ -53,16 +50,6 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
         }
     }
 
-    /// <summary>Returns whether a failed application may be started again at once. Parallel classes get one such start together.</summary>
-    public bool TryAllowRetry(StartAttempt attempt)
-    {
-        lock (_lock)
-        {
-            attempt.IsRetried = attempt.IsDeclaredApplication && _retriedTypes.Add(attempt.FixtureType);
-            return attempt.IsRetried;
-        }
-    }
-
     public void NoteFailed(StartAttempt attempt, Exception error)
     {
         lock (_lock)
@@ -86,7 +73,6 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
         lock (_lock)
         {
             _startedTypes.Add(attempt.FixtureType);
-            _retriedTypes.Remove(attempt.FixtureType);
             _failures.RemoveAll(failure => failure.Predicts(attempt));
         }
     }
@@ -115,7 +101,7 @@ internal sealed partial class FailedStarts(Action<string> warnOnce)
     {
         if (attempt is { IsDeclaredApplication: true, HasServers: true })
         {
-            return attempt.IsRetried ? 1 : MaxApplicationStarts;
+            return MaxApplicationStarts;
         }
 
         if (MayBeBadLuck(error) || _startedTypes.Contains(attempt.FixtureType))
@@ -185,7 +171,4 @@ internal sealed record StartAttempt(Type FixtureType, Lazy<FixtureIdentity> Iden
 
     /// <summary>Whether the servers have started, so that a failure comes from the fixture's own code or from its application.</summary>
     public bool HasServers { get; set; }
-
-    /// <summary>Whether the application has been started a second time within this attempt.</summary>
-    public bool IsRetried { get; set; }
 }

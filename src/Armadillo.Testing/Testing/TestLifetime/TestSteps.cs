@@ -31,6 +31,7 @@ internal static class TestSteps
         lease.ChangedRows.CompareServers,
         new FailureHint(lease),
         new ForeignServerResults(lease),
+        new ApplicationCrashes(lease),
         new Leftovers(lease),
         new LeaderState(lease),
         lease.SetUps?.CreateStartupCheck(lease) ?? new NoStep(),

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Hosts;
 
@@ -27,11 +28,18 @@ internal sealed class WatchedAction
 
     /// <summary>Has the application whose context the action has inherited, as from a host that the test has built.</summary>
     private readonly AsyncLocal<StrongBox<ApplicationHost?>?> _context = new();
+    private readonly long _startTimestamp = Stopwatch.GetTimestamp();
     private long _firstRequest = long.MaxValue;
     private int _locatedCount;
 
     /// <summary>Whether code counts as background work unless it is known to serve the action. Default: it is unknown.</summary>
     public bool IsStrict { get; init; }
+
+    /// <summary>
+    /// Whether the code of a generic host that is built later has an unknown origin. The code that builds such a host has its context from
+    /// then on, just as its workers have. Default: it is background work.
+    /// </summary>
+    public bool MayBuildHosts { get; init; }
 
     /// <summary>For a strict action, returns whether the calling code belongs to some test or fixture. Default: it does.</summary>
     public Func<bool> IsInTest { get; init; } = static () => true;
@@ -42,6 +50,11 @@ internal sealed class WatchedAction
         get
         {
             var request = ApplicationThreads.CurrentRequest;
+            if (MayBuildHosts && request == 0 && IsNewGenericHost(ApplicationThreads.Current!))
+            {
+                return WorkOrigin.Unknown;
+            }
+
             if (IsStrict && request == 0 && _context.Value?.Value != ApplicationThreads.Current)
             {
                 // The workers of an application that the action has started inherit its context.
@@ -80,4 +93,6 @@ internal sealed class WatchedAction
         Enter();
         await action().ConfigureAwait(false);
     }
+
+    private bool IsNewGenericHost(ApplicationHost host) => host.BuildTimestamp > _startTimestamp && !host.IsUnderTestServer;
 }

@@ -35,6 +35,7 @@ internal sealed class LinkConnection : ITapOwner
     private IDisposable? _timer;
     private TimeSpan? _timerDue;
     private Phase _phase;
+    private int? _httpRequestSize;
 
     public LinkConnection(Socket client, LinkTarget target, LinkLoop loop, LinkTimers timers, Action<LinkConnection> onClosed)
     {
@@ -69,6 +70,15 @@ internal sealed class LinkConnection : ITapOwner
     public LinkTarget Target { get; }
 
     public IPEndPoint CallerAddress { get; }
+
+    /// <summary>Who has opened it; null while that is unknown.</summary>
+    public LinkCaller? Caller => _caller;
+
+    /// <summary>Gets the number of bytes whenever some are on their way to the server.</summary>
+    public Action<int>? OnSent { get; init; }
+
+    /// <summary>The size of the first part of an HTTP request that the server is working on; null for none, and during a fault.</summary>
+    public int? UnansweredHttpSize => _faults.Count == 0 && !_requests.HasSenderEnded ? _httpRequestSize : null;
 
     /// <summary>Reads its traffic; null when its port is not observed.</summary>
     public ConnectionTap? Tap { get; }
@@ -399,11 +409,23 @@ internal sealed class LinkConnection : ITapOwner
     {
         if (direction == LinkDirections.Requests)
         {
+            NoteSent(data);
             _requests.Add(kind, data, ConnectedServer);
         }
         else
         {
+            _httpRequestSize = null;
             _responses.Add(kind, data, _client);
+        }
+    }
+
+    /// <summary>Only HTTP is known to have a response to each request.</summary>
+    private void NoteSent(ReadOnlySpan<byte> data)
+    {
+        if (data is [var first, ..])
+        {
+            OnSent?.Invoke(data.Length);
+            _httpRequestSize ??= char.IsAsciiLetterUpper((char)first) && data.IndexOf(" HTTP/1."u8) > 0 ? data.Length : null;
         }
     }
 

@@ -30,6 +30,9 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     /// <summary>The connections that wait for <see cref="_lastLookup"/> to begin.</summary>
     private readonly HashSet<LinkConnection> _unidentified = [];
 
+    /// <summary>Who has opened the connections that have closed. The caller is null where nobody has looked it up.</summary>
+    private readonly HashSet<LinkRoute> _closedRoutes = [];
+
     private Task _lastLookup = Task.CompletedTask;
     private long _connectionCount;
     private IWireGate? _gate;
@@ -37,6 +40,9 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     private ImmutableArray<IRequestObserver> _observers = [];
     private volatile IReadOnlyList<LinkFault> _publishedFaults = [];
     private volatile LinkLoop? _loop;
+
+    /// <summary>Raised on the loop with the number of bytes that a client has just sent to a server.</summary>
+    public event Action<LinkTarget, int>? Sent;
 
     /// <summary>Whether this system shows which process has opened a connection.</summary>
     public static bool CanIdentifyCallers => HostPlatform.IsLinux;
@@ -151,6 +157,15 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     public bool WasUsed(string server) =>
         _loop?.Invoke(() => _listeners.Exists(listener => listener.WasUsed && listener.Target.Server == server)) ?? false;
 
+    /// <summary>Returns who has ever connected to whom. The caller is null where it may have been any instance.</summary>
+    /// <returns>Null when the links have closed.</returns>
+    public HashSet<LinkRoute>? ListUsedRoutes() => _loop?.Invoke(() => _closedRoutes.Concat(_connections.Keys.Select(GetRoute)).ToHashSet());
+
+    /// <summary>Returns the sizes of the HTTP requests that a server has got, and has not begun to respond to.</summary>
+    public List<int> ListUnansweredHttpRequests(string server) => _loop?.Invoke(() => _connections.Keys
+        .Where(connection => connection.Target.Server == server).Select(connection => connection.UnansweredHttpSize).OfType<int>().ToList())
+        ?? [];
+
     /// <summary>Applies a fault. It affects all data that is sent after the returned task has completed.</summary>
     public Task ApplyAsync(LinkFault fault) => _loop?.Invoke(() =>
     {
@@ -263,6 +278,13 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         return IdentifyAsync(connections);
     }
 
+    private static LinkRoute GetRoute(LinkConnection connection) => connection switch
+    {
+        { Caller: { } caller } when caller != LinkCaller.Disconnected => new(caller, connection.Target.Server),
+        { Target.IsForTests: true } => new(LinkCaller.Tests, connection.Target.Server),
+        _ => new(From: null, connection.Target.Server),
+    };
+
     /// <summary>A port can only be closed for all. Other connections are refused by a reset, after they were accepted.</summary>
     private static bool ClosesPort(LinkFault fault, LinkTarget target) =>
         fault is { Refuses: true, Scope: { Count: null, Share: null } } && target.IsForTests && fault.Scope.Covers(target, null) == true;
@@ -321,7 +343,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     private void Accept(Socket socket, LinkTarget target)
     {
-        var connection = new LinkConnection(socket, target, _loop!, _timers, closed => _connections.Remove(closed));
+        var connection = new LinkConnection(socket, target, _loop!, _timers, OnClosed) { OnSent = size => Sent?.Invoke(target, size) };
         _connections[connection] = _connectionCount++;
         connection.Tap?.SetGate(_gate);
         connection.Tap?.SetInterceptor(_interceptor?.Watches(target) == true ? _interceptor : null);
@@ -331,6 +353,12 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         {
             _ = IdentifyAsync([connection]);
         }
+    }
+
+    private void OnClosed(LinkConnection connection)
+    {
+        _connections.Remove(connection);
+        _closedRoutes.Add(GetRoute(connection));
     }
 
     /// <summary>

@@ -41,9 +41,6 @@ public sealed class DriverTracing
     /// </summary>
     public IReadOnlyList<string> ConnectionCounters { get; init; } = [];
 
-    /// <summary>The first version of the driver with such a counter, for a warning. Default: all versions have one.</summary>
-    public string? CountersSince { get; init; }
-
     /// <summary>
     /// The activity sources of other drivers for the same server. If there are any, a recording does not take this driver's counter
     /// for that of all connections. Default: none.

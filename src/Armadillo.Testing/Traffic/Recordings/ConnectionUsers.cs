@@ -16,6 +16,7 @@ internal sealed class ConnectionUsers
     {
         var use = _uses.GetOrCreateValue(connection);
         use.MayBeOfAction |= isDuringAction && origin != WorkOrigin.Background;
+        use.IsLastOfAction = origin == WorkOrigin.Unknown ? use.IsLastOfAction : origin == WorkOrigin.Watched;
         use.HasCommand |= isCommand;
         use.IsTraced |= origin != WorkOrigin.Unknown;
         HasSeenWorker |= origin == WorkOrigin.Background;
@@ -23,6 +24,9 @@ internal sealed class ConnectionUsers
 
     /// <summary>Returns whether a connection has had a request during the action that is not known to be a worker's.</summary>
     public bool MayBeOfAction(ConnectionTap connection) => _uses.TryGetValue(connection, out var use) && use.MayBeOfAction;
+
+    /// <summary>Returns whether the last request of a connection with a known caller was the action's.</summary>
+    public bool IsLastOfAction(ConnectionTap connection) => _uses.TryGetValue(connection, out var use) && use.IsLastOfAction;
 
     /// <summary>Returns whether a connection is known to belong to the usual driver of its server.</summary>
     public bool IsTraced(ConnectionTap connection) => _uses.TryGetValue(connection, out var use) && use.IsTraced;
@@ -34,6 +38,8 @@ internal sealed class ConnectionUsers
     private sealed class Use
     {
         public bool MayBeOfAction { get; set; }
+
+        public bool IsLastOfAction { get; set; }
 
         public bool HasCommand { get; set; }
 

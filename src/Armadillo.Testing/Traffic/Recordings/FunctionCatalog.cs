@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Dialects;
@@ -7,11 +6,7 @@ namespace Armadillo.Testing.Recordings;
 
 /// <summary>Asks one instance about the functions of a database.</summary>
 internal sealed record FunctionProbe(
-    string Server, Func<string, IReadOnlyList<string>, CancellationToken, Task<IReadOnlyDictionary<string, FunctionAccess>>> ReadAsync)
-{
-    /// <summary>Null if the kit cannot read the bodies of functions.</summary>
-    public Func<string, IReadOnlyList<string>, CancellationToken, Task<IReadOnlyDictionary<string, string>>>? ReadBodiesAsync { get; init; }
-}
+    string Server, Func<string, IReadOnlyList<string>, CancellationToken, Task<IReadOnlyDictionary<string, FunctionAccess>>> ReadAsync);
 
 /// <summary>Gives the core the function probes of one kit.</summary>
 internal sealed record KitFunctionProbes(Func<IEnumerable<FunctionProbe>> Create);
@@ -21,12 +16,7 @@ internal sealed class FunctionCatalog
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>After these words, a statement of a body may not run.</summary>
-    private static readonly string[] _branches = ["IF", "CASE", "LOOP", "WHILE", "FOR", "FOREACH", "EXIT", "RETURN", "EXCEPTION"];
-
     private readonly Dictionary<(string Server, string? Database), IReadOnlyDictionary<string, FunctionAccess>> _databases = [];
-    private readonly Dictionary<(string Server, string? Database), IReadOnlyDictionary<string, string>> _bodies = [];
-    private readonly ConcurrentDictionary<string, List<RequestStatement>> _firstWrites = [];
 
     public static async Task<FunctionCatalog> ReadAsync(List<KeptRequest> requests, IEnumerable<FunctionProbe> probes)
     {
@@ -39,8 +29,7 @@ internal sealed class FunctionCatalog
             if (group.Key.Database is { } database && group.Any(observed => observed.Response is not null)
                 && probes.FirstOrDefault(probe => probe.Server == group.Key.Server) is { } probe && ListCalls(group) is [_, ..] names)
             {
-                var needsBodies = group.Any(observed => observed.Request.HasCallInWrite);
-                await catalog.AddAsync(probe, database, names, needsBodies).ConfigureAwait(false);
+                await catalog.AddAsync(probe, database, names).ConfigureAwait(false);
             }
         }
 
@@ -61,48 +50,16 @@ internal sealed class FunctionCatalog
         return calls.Except(others, StringComparer.OrdinalIgnoreCase);
     }
 
-    /// <summary>Returns the most that the functions in some tokens can do.</summary>
+    /// <summary>Returns the most that the functions in the tokens of a query can do.</summary>
     public FunctionAccess GetAccess(ObservedRequest request, List<string> tokens) =>
-        ListCalls(tokens).Select(name => GetAccess(request, name)).DefaultIfEmpty(FunctionAccess.None).Max();
+        GetWidest(request, ListCalls(tokens), ofUnlisted: FunctionAccess.Write);
 
-    public FunctionAccess GetAccess(ObservedRequest request, string name) =>
-        _databases.GetValueOrDefault((request.Server, request.Database))?.GetValueOrDefault(name, FunctionAccess.Write)
-        ?? FunctionAccess.Write;
-
-    /// <summary>Returns whether the server has said that no user has defined a function of a name which may write.</summary>
-    public bool IsBuiltIn(ObservedRequest request, string name) => GetAccess(request, name) == FunctionAccess.Write
-        && _bodies.GetValueOrDefault((request.Server, request.Database))?.ContainsKey(name) is false;
-
-    /// <summary>Returns the writes that each call of a function runs, as far as its body shows them.</summary>
-    public List<RequestStatement> ListFirstWrites(ObservedRequest request, string name, SqlDialect dialect) =>
-        _bodies.GetValueOrDefault((request.Server, request.Database))?.GetValueOrDefault(name) is { } body
-            ? _firstWrites.GetOrAdd(body, ReadFirstWrites, dialect)
-            : [];
-
-    private static List<RequestStatement> ReadFirstWrites(string body, SqlDialect dialect)
-    {
-        var writes = new List<RequestStatement>();
-        var positions = new List<Range>();
-        var offset = 0;
-        foreach (var tokens in SqlTokens.Split(body, dialect, keepsStrings: false, positions))
-        {
-            var start = tokens.TakeWhile(token => token.ToUpperInvariant() is "BEGIN" or "ATOMIC" or "DECLARE").Count();
-            if (start < tokens.Count)
-            {
-                if (tokens[start] == "<" || _branches.Contains(tokens[start], StringComparer.OrdinalIgnoreCase))
-                {
-                    break;
-                }
-
-                var text = body[positions[offset + start].Start..positions[offset + tokens.Count - 1].End];
-                writes.AddRange(SqlStatements.Read(text, isTruncated: false, dialect, parameters: []));
-            }
-
-            offset += tokens.Count;
-        }
-
-        return writes.FindAll(statement => statement.Operation == StatementOperation.Write);
-    }
+    /// <summary>Returns the most that the functions in an insert, update or deletion can do. It is none for other statements.</summary>
+    /// <remarks>Many other words come before a parenthesis there, so a name that the server does not list is no stored function.</remarks>
+    public FunctionAccess GetAccessInWrite(ObservedRequest request, RequestStatement statement) =>
+        request.Request.HasCallInWrite && statement.Operation == StatementOperation.Write
+            ? GetWidest(request, ListCalls(statement), ofUnlisted: FunctionAccess.None)
+            : FunctionAccess.None;
 
     private static IEnumerable<string> ListCalls(List<string> tokens) =>
         SqlSummary.ListCalls(tokens).Select(name => name.ToLowerInvariant());
@@ -114,18 +71,18 @@ internal sealed class FunctionCatalog
             .DistinctBy(statement => statement.Source).SelectMany(ListCalls).Distinct(),
     ];
 
-    private async Task AddAsync(FunctionProbe probe, string database, List<string> names, bool needsBodies)
+    private FunctionAccess GetWidest(ObservedRequest request, IEnumerable<string> names, FunctionAccess ofUnlisted)
+    {
+        var listed = _databases.GetValueOrDefault((request.Server, request.Database));
+        return names.Select(name => listed?.GetValueOrDefault(name, ofUnlisted) ?? FunctionAccess.Write).DefaultIfEmpty().Max();
+    }
+
+    private async Task AddAsync(FunctionProbe probe, string database, List<string> names)
     {
         using var timeout = new CancellationTokenSource(_timeout, TimeProvider.System);
         try
         {
-            var known = await probe.ReadAsync(database, names, timeout.Token).ConfigureAwait(false);
-            _databases[(probe.Server, database)] = known;
-            var writing = names.FindAll(name => known.GetValueOrDefault(name, FunctionAccess.Write) == FunctionAccess.Write);
-            if (needsBodies && writing.Count > 0 && probe.ReadBodiesAsync is { } readBodiesAsync)
-            {
-                _bodies[(probe.Server, database)] = await readBodiesAsync(database, writing, timeout.Token).ConfigureAwait(false);
-            }
+            _databases[(probe.Server, database)] = await probe.ReadAsync(database, names, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Callbacks;
+
 namespace Armadillo.Testing.Recordings;
 
 /// <summary>
@@ -10,10 +12,14 @@ namespace Armadillo.Testing.Recordings;
 internal sealed record ParsedRecording(
     List<SentRequest> Entries, IReadOnlyCollection<string> UnattributedServers, RecordedAction RecordedAction)
 {
-    /// <summary>
-    /// The reasons why the entries may be incomplete. An assertion warns of them. In a strict recording, those with <c>CanFail</c> fail it.
-    /// </summary>
-    public required IReadOnlyList<RecordingDoubt> Doubts { get; init; }
+    /// <summary>The reasons why the entries may be incomplete, whatever is selected.</summary>
+    public required IReadOnlyList<Doubt> Doubts { get; init; }
+
+    /// <summary>The requests that are no entries, but may belong among them.</summary>
+    public required List<OmittedRequest> Omitted { get; init; }
+
+    /// <summary>The entries before any selection.</summary>
+    public List<SentRequest> AllEntries { get; } = Entries;
 
     /// <summary>The entries of the transactions that the action has left open.</summary>
     public required List<SentRequest> OpenEntries { get; init; }

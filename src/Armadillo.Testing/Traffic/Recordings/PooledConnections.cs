@@ -8,8 +8,9 @@ namespace Armadillo.Testing.Recordings;
 
 /// <summary>The numbers of connections that are in use.</summary>
 /// <param name="Recorded">In the pools for the recorded servers.</param>
-/// <param name="Unidentified">In the pools whose names do not show whether their connections are recorded.</param>
-internal readonly record struct PoolUsage(long Recorded, long Unidentified);
+/// <param name="Named">In the pools whose names do not show whether their connections are recorded.</param>
+/// <param name="RecordedTotal">The connections of the pools for the recorded servers, including the idle ones.</param>
+internal readonly record struct PoolUsage(long Recorded, long Named, long RecordedTotal);
 
 /// <summary>
 /// Follows how many connections to the recorded servers are in use, by the counters of their drivers. See
@@ -25,8 +26,8 @@ internal sealed class PooledConnections : IDisposable
     private readonly ConcurrentDictionary<string, bool> _countingDrivers = [];
 
     /// <summary>Some drivers report each change, and others the total when they are asked.</summary>
-    private readonly ConcurrentDictionary<DriverPool, long> _changes = [];
-    private readonly ConcurrentDictionary<DriverPool, long> _totals = [];
+    private readonly ConcurrentDictionary<(DriverPool Pool, bool IsUsed), long> _changes = [];
+    private readonly ConcurrentDictionary<(DriverPool Pool, bool IsUsed), long> _totals = [];
     private readonly ConcurrentDictionary<DriverPool, PoolKind> _kinds = [];
 
     public PooledConnections(RecordingScope scope)
@@ -52,6 +53,9 @@ internal sealed class PooledConnections : IDisposable
         Unrelated,
     }
 
+    /// <summary>Whether a pool leads to a server in front of the recorded ones, such as a connection pooler.</summary>
+    public bool HasPoolerInFront { get; private set; }
+
     public void Start() => _listener.Start();
 
     /// <summary>Returns whether the loaded version of a driver has a counter.</summary>
@@ -72,8 +76,10 @@ internal sealed class PooledConnections : IDisposable
                 return null;
             }
 
-            var counts = _totals.Concat(_changes).ToLookup(pool => _kinds.GetOrAdd(pool.Key, Classify), pool => pool.Value);
-            return new PoolUsage(counts[PoolKind.Recorded].Sum(), counts[PoolKind.Unidentified].Sum());
+            var counts = _totals.Concat(_changes)
+                .ToLookup(count => (_kinds.GetOrAdd(count.Key.Pool, Classify), count.Key.IsUsed), count => count.Value);
+            var (used, idle) = (counts[(PoolKind.Recorded, true)].Sum(), counts[(PoolKind.Recorded, false)].Sum());
+            return new PoolUsage(used, counts[(PoolKind.Unidentified, true)].Sum(), used + idle);
         }
     }
 
@@ -92,11 +98,8 @@ internal sealed class PooledConnections : IDisposable
             }
         }
 
-        if (isUsed)
-        {
-            var pool = new DriverPool(instrument.Meter.Name, name ?? "");
-            (instrument.IsObservable ? _totals : _changes).AddOrUpdate(pool, value, (_, sum) => sum + value);
-        }
+        var pool = new DriverPool(instrument.Meter.Name, name ?? "");
+        (instrument.IsObservable ? _totals : _changes).AddOrUpdate((pool, isUsed), value, (_, sum) => sum + value);
     }
 
     /// <summary>The name of a pool is its connection string, unless the application has chosen one, which proves nothing.</summary>
@@ -129,9 +132,8 @@ internal sealed class PooledConnections : IDisposable
             return PoolKind.Unrelated;
         }
 
-        // Behind a connection pooler, the recording does not see the requests of a worker.
-        var seesCallers = isRecorded || !_scope.HasApplication;
-        return seesCallers && (_scope.Database is null || database is not null) ? PoolKind.Recorded : PoolKind.Unidentified;
+        HasPoolerInFront |= !isRecorded;
+        return _scope.Database is null || database is not null ? PoolKind.Recorded : PoolKind.Unidentified;
     }
 
     private readonly record struct DriverPool(string Driver, string Name);

@@ -14,8 +14,8 @@ internal sealed class RecordedAction
     /// <summary>What the recording has left out or may have missed. The recorder begins it, and the reader completes it.</summary>
     public Omissions Omissions { get; init; } = new();
 
-    /// <summary>Prints the warnings about this recording, for all its selections and entries.</summary>
-    public RecordingWarnings Warnings { get; init; } = new(warnOnce: null);
+    /// <summary>Knows which tables exist; null without an action.</summary>
+    public TableCatalog? Tables { get; init; }
 
     /// <summary>What the servers say about the stored functions that the action has called.</summary>
     public FunctionCatalog Functions { get; init; } = new();

@@ -33,7 +33,7 @@ internal sealed class PointSelection(Requests requests, Fail fail)
     }
 
     /// <summary>Returns a commit and the statements of its transaction, latest first.</summary>
-    private static IEnumerable<RequestStatement> ListTransaction(ProtocolRequest request, int commit)
+    public static IEnumerable<RequestStatement> ListTransaction(ProtocolRequest request, int commit)
     {
         var inRequest = Enumerable.Range(1, commit).Select(distance => request.NewStatements[commit - distance]);
         return inRequest.Concat(request.ReadEarlierStatements?.Invoke() ?? [])

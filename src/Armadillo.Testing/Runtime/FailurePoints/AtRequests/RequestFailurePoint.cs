@@ -23,6 +23,8 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     private volatile KeptRequests _hits = CreateHitList();
     private volatile PointSelection _selection = new(requests, fail);
     private volatile bool _isOn;
+    private volatile bool _hasHitOutsideOfWorkers;
+    private volatile PointCallers? _callers;
 
     public RequestScope Scope => scope;
 
@@ -34,8 +36,23 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     /// <summary>Whether a fixture or a set-up has set it for each of its tests.</summary>
     public bool IsHeld { get; set; }
 
-    /// <summary>Null for a point that no test has set, and that has no action of its own.</summary>
-    public PointCallers? Callers { get; set; }
+    /// <summary>Whether it applies only to what the code that has set it sends.</summary>
+    public bool IsForOneAction { get; init; }
+
+    /// <summary>Whether it only collects its <see cref="Candidates"/> for the library.</summary>
+    public bool IsListener { get; private init; }
+
+    /// <summary>Null if it makes no difference who sends a request.</summary>
+    public PointCallers? Callers => _callers;
+
+    /// <summary>Null unless a request of an unknown caller could take the place of the test's.</summary>
+    public PointCandidates? Candidates { get; private set; }
+
+    /// <summary>Whether the test has waited for a hit, as it does for one by a worker.</summary>
+    public bool WasAwaited { get; private set; }
+
+    /// <summary>Whether it has had hits, and all are known to be background work of applications.</summary>
+    public bool WasHitOnlyByWorkers => Counter.Hits > 0 && !_hasHitOutsideOfWorkers;
 
     public HeldRequests Waiting { get; } = new(scope.Servers[0].RequestPoints.Links!);
 
@@ -52,9 +69,6 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     /// </summary>
     public bool HasInterruptedInstance { get; private set; }
 
-    /// <inheritdoc cref="PointCallers.Doubt"/>
-    public string? Doubt => Counter.Hits > 0 ? Callers?.Doubt : null;
-
     private protected override int? FinalHits => Problem is null ? Counter.Hits : null;
 
     private protected override int KnownHits => Counter.Hits;
@@ -65,10 +79,25 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
     private TopologyLinks Links => Registry.Links!;
 
+    /// <summary>Returns a point with the same selection that never acts. It is on, and the caller must stop and forget it.</summary>
+    public RequestFailurePoint Listen()
+    {
+        var listener = new RequestFailurePoint(requests, Fail.AfterSkipping(int.MaxValue), scope) { IsListener = true, Test = this };
+        Registry.Add(listener);
+        listener.TurnOn();
+        return listener;
+    }
+
     public void TurnOn()
     {
+        var isForTest = !Fail.IncludesBackgroundWork;
+        var needsCallers = IsForOneAction || (isForTest && !IsListener && (Fail.IsCounted || Test is not null));
+        _callers?.Dispose();
+        _callers = needsCallers ? new PointCallers(scope.Links, IsForOneAction, sparesWorkers: Fail.IsCounted) : null;
         lock (_lock)
         {
+            Candidates = isForTest && (Fail.IsCounted || IsForOneAction) ? new PointCandidates(scope.Servers[0].Secrets) : null;
+            (_hasHitOutsideOfWorkers, WasAwaited) = (false, false);
             (Counter, Arrivals, HasInterruptedInstance) = (new HitCounter(Fail), new ArrivedRequests(), false);
             _hits = CreateHitList();
             _selection = new PointSelection(requests, Fail);
@@ -134,11 +163,19 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         return selected;
     }
 
+    /// <summary>Notes a statement on which the point can act, and returns whether its mode lets it.</summary>
+    public bool TryClaim(WireExchange exchange, int index, HitCounter counter)
+    {
+        var affectsOutcome = !Fail.IsCounted || counter.IsCounting;
+        Candidates?.Add(exchange, index, isSuspect: affectsOutcome && Callers?.IsOfTest(exchange) != true);
+        return counter.TryClaim();
+    }
+
     public void CountHit(WireExchange exchange, int index, HitCounter counter)
     {
         GetServer(exchange).Note($"failure point '{Name}' hit by {ArrivedRequests.Describe(exchange.Sent, index)}: {Fail}");
         _hits.AddHit(exchange.Observed!, index);
-        Callers?.CountHit(exchange);
+        _hasHitOutsideOfWorkers |= Callers?.IsOfWorker(exchange) != true;
         counter.Count();
     }
 
@@ -148,7 +185,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         var request = ArrivedRequests.Describe(exchange.Sent, index);
         server.Note($"failure point '{Name}' hit by {request}: {Fail}");
         _hits.AddHit(exchange.Observed!, index);
-        Callers?.CountHit(exchange);
+        _hasHitOutsideOfWorkers |= Callers?.IsOfWorker(exchange) != true;
         lock (_lock)
         {
             _crashes.Add(Task.Run(CrashAsync, CancellationToken.None));
@@ -237,6 +274,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
     private protected override async Task WaitCoreAsync(int count, CancellationToken cancellationToken)
     {
+        WasAwaited = true;
         var hits = Counter.WaitAsync(count, cancellationToken);
         if (await Task.WhenAny(hits, _problem.Task).ConfigureAwait(false) != hits)
         {
@@ -303,7 +341,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
     private void Note(string text)
     {
-        foreach (var server in scope.Servers)
+        foreach (var server in IsListener ? [] : scope.Servers)
         {
             server.Note($"failure point '{Name}'{(scope.Database is null ? "" : $" of {scope.Database}")} {text}");
         }

@@ -1,5 +1,5 @@
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
@@ -23,6 +23,16 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
         }
 
         Report(points, end, lease.Run, mayHaveMissed: lease.Crash is not null);
+        if (lease.HasTest && end.Outcome == TestOutcome.Passed && lease.Crash is null)
+        {
+            var token = lease.Run.CancellationToken;
+            var doubts = await Task.WhenAll(points.Select(point => PointDoubts.FindByControlAsync(point, lease.Topology, token)))
+                .ConfigureAwait(false);
+            foreach (var (point, doubt) in points.Zip(doubts))
+            {
+                AddDoubt(point, doubt, end);
+            }
+        }
     }
 
     /// <summary>Reports the result of each stopped point, once.</summary>
@@ -54,26 +64,18 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
                 run.WriteOutput($"The {point} was hit. {advice}");
             }
 
-            if (!point.IsHeld)
+            if (hasPassed && !point.IsHeld)
             {
-                ReportDoubt(point, end, run);
+                AddDoubt(point, PointDoubts.FindByCallers(point), end);
             }
         }
     }
 
-    /// <summary>Runners hide the output of a test that has passed, so its warning also goes to the console.</summary>
-    private static void ReportDoubt(RequestFailurePoint point, TestEnd end, ITestRun run)
+    private static void AddDoubt(RequestFailurePoint point, Doubt? doubt, TestEnd end)
     {
-        if (point is not { Fail.IsOptional: false, Doubt: { } doubt })
+        if (doubt is not null)
         {
-            return;
-        }
-
-        var text = point.HideSecrets($"The {point} {doubt}");
-        run.WriteOutput(text);
-        if (end.Outcome == TestOutcome.Passed)
-        {
-            ConsoleLine.WriteAlways($"[armadillo] warning: {run.Test}: {text}");
+            end.Problems.Add(Doubt.Judge([doubt], text => new FailurePointNotHitException(point.HideSecrets(text)))!);
         }
     }
 

@@ -48,6 +48,12 @@ internal sealed class NamePattern
         return rest.EndsWith(pattern.AsSpan(lastStar + 1), comparison);
     }
 
+    /// <summary>Returns whether it matches the name of a table, which may have the form <c>schema.table</c>.</summary>
+    public bool IsNameOfTable(string name) =>
+        IsLike(name, _name, ignoresCase: true) || IsLike(name, _schema is null ? PlainName : $"{_schema}.{PlainName}", ignoresCase: true);
+
+    public override string ToString() => _name;
+
     public bool Matches(ProtocolRequest request, RequestStatement statement, TableAccess access)
     {
         if (IsLike(access.Table, _name, ignoresCase: statement.Keys.Count == 0))

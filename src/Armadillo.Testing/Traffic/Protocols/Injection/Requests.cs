@@ -75,8 +75,8 @@ public sealed class Requests
     /// <summary>The same selection without schemas and quotes; null when it has none.</summary>
     internal Requests? Unqualified { get; private init; }
 
-    /// <summary>The one table whose reads or writes it selects; null for any other selection.</summary>
-    internal string? Table { get; private init; }
+    /// <summary>The tables, collections or keys whose reads or writes it selects.</summary>
+    internal IReadOnlyList<NamePattern> Tables { get; private init; } = [];
 
     /// <summary>Returns whether it might select a statement of which only the server knows what it reads and writes.</summary>
     internal Func<ProtocolRequest, RequestStatement, bool> MightSelectOpaque { get => field ?? _matches; private init; }
@@ -192,6 +192,7 @@ public sealed class Requests
             RunsUserCode = RunsUserCode || other.RunsUserCode,
             NamedRoles = own.NamedRoles | others.NamedRoles,
             NamesData = NamesData || other.NamesData,
+            Tables = [.. Tables, .. other.Tables],
             SearchesOnlyText = SearchesOnlyText && other.SearchesOnlyText,
             HasSubscriptionVerb = HasSubscriptionVerb || other.HasSubscriptionVerb,
             SelectsCommits = SelectsCommits || other.SelectsCommits,
@@ -243,7 +244,7 @@ public sealed class Requests
             (request, statement) => Matches(request, statement) && !(isPattern && DriverQueries.Include(request)))
         {
             NamesData = true,
-            Table = isPattern ? null : pattern.PlainName,
+            Tables = name == "*" ? [] : [pattern],
             Unqualified = pattern.PlainName == name ? null : Accessing(pattern.PlainName, isWrite),
             MightSelectOpaque = (_, statement) => !(isWrite && statement.IsReadOnly),
         };

@@ -17,6 +17,7 @@ public sealed class PostgresProtocol : ICancellingProtocol
         PortTags = ["server.port", "net.peer.port"],
         SessionIdTags = ["db.npgsql.connection_id", "db.connection_id"],
         ConnectionCounters = ["db.client.connection.count", "db.client.connections.usage"],
+        PoolNameTag = "db.npgsql.data_source",
         NeedsActivity = static (name, _) => !name.StartsWith("CONNECT ", StringComparison.Ordinal),
         OpensConnection = static name => name.StartsWith("CONNECT ", StringComparison.Ordinal),
         Identify = static connection => connection is NpgsqlConnection open ? new DriverConnection(open.Port, open.ProcessID) : null,

@@ -64,7 +64,7 @@ public sealed class WorkloadTests(Nodes nodes) : IClassFixture<Nodes>
         var chaos = Chaos.On(nodes.Topology).With(Do("nothing", () => { })).Run(Workload.Set(AddAsync, _store.ReadSetAsync), clients: 1);
         var options = Quick with { HadNoEffect = _ => true, OperationTimeout = TimeSpan.FromMilliseconds(200) };
 
-        var failure = await Assert.ThrowsAsync<Xunit.Sdk.FailException>(() => chaos.CheckAsync(Once, options));
+        var failure = await Assert.ThrowsAsync<global::Xunit.Sdk.FailException>(() => chaos.CheckAsync(Once, options));
 
         Assert.Equal("The checksum is wrong.", failure.Message);
 

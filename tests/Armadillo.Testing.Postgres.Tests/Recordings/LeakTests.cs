@@ -59,9 +59,13 @@ public sealed class LeakTests(StrictShop shop, TestDatabase database) : IClassFi
         await using var source = new NpgsqlDataSourceBuilder(other.ConnectionString) { Name = "reports" }.Build();
         await using var connection = source.CreateConnection();
 
-        var sent = await database.RecordRequestsAsync(() => Task.WhenAll(connection.OpenAsync(), database.ExecuteAsync(Order)));
+        var sent = await database.RecordRequestsAsync(async () =>
+        {
+            await connection.OpenAsync();
+            await Task.WhenAll(RunAsync(connection, "SELECT * FROM orders"), database.ExecuteAsync(Order));
+        });
 
-        sent.AssertNothingLeftOpen();
+        sent.Except(Requests.Reading()).AssertNothingLeftOpen();
     }
 
     [Fact]

@@ -41,6 +41,9 @@ public sealed class DriverTracing
     /// </summary>
     public IReadOnlyList<string> ConnectionCounters { get; init; } = [];
 
+    /// <summary>The tag of a command that has the name of its pool, by which a recording knows a named pool. Default: none.</summary>
+    public string? PoolNameTag { get; init; }
+
     /// <summary>
     /// The activity sources of other drivers for the same server. If there are any, a recording does not take this driver's counter
     /// for that of all connections. Default: none.

@@ -28,15 +28,15 @@ internal sealed record ConnectionLeaks(long Count, Doubt? Doubt = null)
 internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope scope, RecordingObserver observer) : IDisposable
 {
     private readonly PooledConnections _pools = new(scope);
+    private readonly HashSet<string> _settledNames = [];
     private HashSet<ConnectionTap> _earlierConnections = [];
 
     /// <summary>The request or transaction of each connection that was busy before the action.</summary>
     private Dictionary<ConnectionTap, object> _earlierWork = [];
     private PoolUsage? _initial;
 
-    /// <summary>Whether the pools have had no more connections in use than before, at some moment after the action.</summary>
+    /// <summary>Whether the recorded pools have had no more connections in use than before, at some moment after the action.</summary>
     private bool _hasRecordedSettled;
-    private bool _hasNamedSettled;
 
     public void Start()
     {
@@ -84,24 +84,27 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
         // A connection that a worker was using at the start hides a leak once it is returned.
         var returnedCount = mayHaveWorker ? _earlierWork.Count(earlier => GetWork(earlier.Key) != earlier.Value) : 0;
         _hasRecordedSettled |= now.Recorded <= Math.Max(0, initial.Recorded - returnedCount);
-
-        // The pools of parallel tests can have the same name, so their use at the start proves nothing.
-        var lasting = scope.HasOneUser() ? Math.Max(0, initial.Named - returnedCount) : 0;
-        var isForwarded = scope.RelatedPorts.Count > 0 && open.Exists(connection => !connection.Target.IsForTests);
-        var mayHaveNamedPool = now.RecordedTotal < ListPooled().Count() || (isForwarded && !_pools.HasPoolerInFront);
-        _hasNamedSettled |= !mayHaveNamedPool || now.Named <= lasting;
+        _settledNames.UnionWith(now.Named.Where(pool => pool.Value <= GetLimit(pool.Key)).Select(pool => pool.Key));
         if (!_hasRecordedSettled)
         {
             return DescribeUse("its pool, and a background worker may hold it", "turn the worker off for this test");
         }
 
-        if (!_hasNamedSettled)
+        if (open.Count > 0 && now.Named.Keys.Except(_settledNames).Any())
         {
             return DescribeUse("a pool whose name does not show its server", "leave out the name of the data source in tests");
         }
 
         return open.Where(observer.Users.MayBeOfAction).Select(ExplainMissingCounter).OfType<ConnectionLeaks>().FirstOrDefault()
             ?? ConnectionLeaks.None;
+
+        // The pools of parallel tests can have the same name, so their use at the start proves nothing.
+        long GetLimit(string name) => _pools.HasRecordedCommand(name) switch
+        {
+            true => scope.HasOneUser() ? Math.Max(0, initial.Named.GetValueOrDefault(name) - returnedCount) : 0,
+            false => long.MaxValue,
+            null => initial.Named.GetValueOrDefault(name),
+        };
     }
 
     /// <summary>Returns the recorded connections that may belong to a pool with a counter.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Protocols;
@@ -8,9 +9,8 @@ namespace Armadillo.Testing.Recordings;
 
 /// <summary>The numbers of connections that are in use.</summary>
 /// <param name="Recorded">In the pools for the recorded servers.</param>
-/// <param name="Named">In the pools whose names do not show whether their connections are recorded.</param>
-/// <param name="RecordedTotal">The connections of the pools for the recorded servers, including the idle ones.</param>
-internal readonly record struct PoolUsage(long Recorded, long Named, long RecordedTotal);
+/// <param name="Named">In each pool whose name does not show whether its connections are recorded.</param>
+internal sealed record PoolUsage(long Recorded, Dictionary<string, long> Named);
 
 /// <summary>
 /// Follows how many connections to the recorded servers are in use, by the counters of their drivers. See
@@ -22,18 +22,25 @@ internal sealed class PooledConnections : IDisposable
 
     private readonly Lock _reading = new();
     private readonly MeterListener _listener = new();
+    private readonly ActivityListener _commands;
     private readonly RecordingScope _scope;
+    private readonly ConcurrentDictionary<string, bool> _hasRecordedCommand = [];
     private readonly ConcurrentDictionary<string, bool> _countingDrivers = [];
 
     /// <summary>Some drivers report each change, and others the total when they are asked.</summary>
-    private readonly ConcurrentDictionary<(DriverPool Pool, bool IsUsed), long> _changes = [];
-    private readonly ConcurrentDictionary<(DriverPool Pool, bool IsUsed), long> _totals = [];
+    private readonly ConcurrentDictionary<DriverPool, long> _changes = [];
+    private readonly ConcurrentDictionary<DriverPool, long> _totals = [];
     private readonly ConcurrentDictionary<DriverPool, PoolKind> _kinds = [];
 
     public PooledConnections(RecordingScope scope)
     {
         _scope = scope;
         var drivers = scope.Targets.Select(target => target.Protocol?.Tracing).OfType<DriverTracing>().ToList();
+        _commands = new ActivityListener
+        {
+            ShouldListenTo = source => drivers.Exists(driver => driver.SourceName == source.Name && driver.PoolNameTag is not null),
+            ActivityStopped = command => NoteCommand(drivers.First(driver => driver.SourceName == command.Source.Name), command),
+        };
         _listener.InstrumentPublished = (instrument, listener) =>
         {
             if (drivers.Exists(driver => driver.SourceName == instrument.Meter.Name && driver.ConnectionCounters.Contains(instrument.Name)))
@@ -56,7 +63,14 @@ internal sealed class PooledConnections : IDisposable
     /// <summary>Whether a pool leads to a server in front of the recorded ones, such as a connection pooler.</summary>
     public bool HasPoolerInFront { get; private set; }
 
-    public void Start() => _listener.Start();
+    public void Start()
+    {
+        _listener.Start();
+        HookBoundary.Listen(Purpose, _commands);
+    }
+
+    /// <summary>Returns whether a named pool has sent a command to the recorded servers; null if none of its commands is known.</summary>
+    public bool? HasRecordedCommand(string name) => _hasRecordedCommand.TryGetValue(name, out var has) ? has : null;
 
     /// <summary>Returns whether the loaded version of a driver has a counter.</summary>
     public bool HasCounter(DriverTracing driver) => _countingDrivers.ContainsKey(driver.SourceName);
@@ -76,14 +90,17 @@ internal sealed class PooledConnections : IDisposable
                 return null;
             }
 
-            var counts = _totals.Concat(_changes)
-                .ToLookup(count => (_kinds.GetOrAdd(count.Key.Pool, Classify), count.Key.IsUsed), count => count.Value);
-            var (used, idle) = (counts[(PoolKind.Recorded, true)].Sum(), counts[(PoolKind.Recorded, false)].Sum());
-            return new PoolUsage(used, counts[(PoolKind.Unidentified, true)].Sum(), used + idle);
+            var pools = _totals.Concat(_changes).ToLookup(pool => _kinds.GetOrAdd(pool.Key, Classify));
+            var named = pools[PoolKind.Unidentified].AggregateBy(pool => pool.Key.Name, 0L, (sum, pool) => sum + pool.Value);
+            return new PoolUsage(pools[PoolKind.Recorded].Sum(pool => pool.Value), named.ToDictionary());
         }
     }
 
-    public void Dispose() => _listener.Dispose();
+    public void Dispose()
+    {
+        _listener.Dispose();
+        _commands.Dispose();
+    }
 
     private void Add(Instrument instrument, long value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
@@ -98,8 +115,22 @@ internal sealed class PooledConnections : IDisposable
             }
         }
 
-        var pool = new DriverPool(instrument.Meter.Name, name ?? "");
-        (instrument.IsObservable ? _totals : _changes).AddOrUpdate((pool, isUsed), value, (_, sum) => sum + value);
+        if (isUsed)
+        {
+            var pool = new DriverPool(instrument.Meter.Name, name ?? "");
+            (instrument.IsObservable ? _totals : _changes).AddOrUpdate(pool, value, (_, sum) => sum + value);
+        }
+    }
+
+    private void NoteCommand(DriverTracing driver, Activity command)
+    {
+        if (command.GetTagItem(driver.PoolNameTag!) is string name
+            && driver.PortTags.Select(command.GetTagItem).OfType<int>().ToList() is [var port, ..])
+        {
+            var hasPort = _scope.Targets.Any(target => target.Port == port) || _scope.RelatedPorts.Contains(port);
+            var isRecorded = hasPort && (_scope.Database is null || _scope.Database.Equals(command.GetTagItem("db.namespace")));
+            _hasRecordedCommand.AddOrUpdate(name, isRecorded, (_, before) => before || isRecorded);
+        }
     }
 
     /// <summary>The name of a pool is its connection string, unless the application has chosen one, which proves nothing.</summary>

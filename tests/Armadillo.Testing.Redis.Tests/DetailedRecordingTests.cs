@@ -112,7 +112,7 @@ public sealed class DetailedRecordingTests(TestRedis database) : IClassFixture<O
         Assert.Throws<RequestAssertionException>(() => sent.AssertAtMost(0, Requests.Reading()));
         Assert.Throws<RequestAssertionException>(() => sent.Count);
         Assert.Throws<RequestAssertionException>(() => sent.Sum(entry => entry.RowCount));
-        Assert.Equal("No requests.", sent.ToString());
+        Assert.Matches("^No requests.\nThe recording is empty, but", sent.ToString());
     }
 
     [Fact]

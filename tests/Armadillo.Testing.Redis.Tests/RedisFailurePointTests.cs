@@ -154,14 +154,17 @@ public sealed partial class RedisFailurePointTests(RedisServer server, TestRedis
         var outcomes = new List<string>();
         foreach (var command in commands)
         {
-            outcomes.Add(await Record.ExceptionAsync(() => command) is { } error ? $"{error.GetType().Name}: {error.Message}" : "ok");
+            // The commands of a transaction that the driver refuses by itself never end.
+            var error = await Record.ExceptionAsync(() => command.WaitAsync(TimeSpan.FromSeconds(30)));
+            outcomes.Add(error is null ? "ok" : $"{error.GetType().Name}: {error.Message}");
         }
 
         return outcomes;
     }
 
-    private Task<ConnectionMultiplexer> ConnectAsync(RedisProtocol protocol) =>
-        ConnectionMultiplexer.ConnectAsync(database.ConnectionString, options => (options.Protocol, options.AllowAdmin) = (protocol, true));
+    /// <summary>The driver must not check the role of the server meanwhile.</summary>
+    private Task<ConnectionMultiplexer> ConnectAsync(RedisProtocol protocol) => ConnectionMultiplexer.ConnectAsync(
+        database.ConnectionString, options => (options.Protocol, options.AllowAdmin, options.ConfigCheckSeconds) = (protocol, true, 0));
 
     private async Task<T> WhileFailingAsync<T>(string code, Func<Task<T>> observeAsync)
     {

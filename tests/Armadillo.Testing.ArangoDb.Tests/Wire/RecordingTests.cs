@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Recordings;
 using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Wire;

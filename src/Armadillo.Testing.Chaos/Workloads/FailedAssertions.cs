@@ -2,7 +2,7 @@ using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.Chaos.Workloads;
 
-/// <summary>Recognizes the exceptions of failed assertions. They have no common base class, and this package references no framework.</summary>
+/// <summary>Recognizes the exceptions of failed assertions. They have no common base, and this package knows no framework.</summary>
 internal static class FailedAssertions
 {
     /// <summary>FluentAssertions and its forks throw the exception of the test framework, or else the last ones here.</summary>

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.Idle;
 
-/// <summary>Tells a seed from the housekeeping of a system that never rests: only a seed leaves ever more data. It reads no clock.</summary>
+/// <summary>Tells a seed from the housekeeping of a system that never rests: only a seed leaves ever more data.</summary>
 /// <param name="patience">How long data must stop growing, and how long writes must stay uncommitted.</param>
 internal sealed class DataGrowth(TimeSpan patience)
 {

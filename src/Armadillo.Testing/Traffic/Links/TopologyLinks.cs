@@ -159,7 +159,8 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     /// <summary>Returns who has ever connected to whom. The caller is null where it may have been any instance.</summary>
     /// <returns>Null when the links have closed.</returns>
-    public HashSet<LinkRoute>? ListUsedRoutes() => _loop?.Invoke(() => _closedRoutes.Concat(_connections.Keys.Select(GetRoute)).ToHashSet());
+    public HashSet<LinkRoute>? ListUsedRoutes() =>
+        _loop?.Invoke(() => _closedRoutes.Concat(_connections.Keys.Select(GetRoute)).ToHashSet());
 
     /// <summary>Returns the sizes of the HTTP requests that a server has got, and has not begun to respond to.</summary>
     public List<int> ListUnansweredHttpRequests(string server) => _loop?.Invoke(() => _connections.Keys

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Callbacks;
-using Armadillo.Testing.Native;
 using Armadillo.Testing.Protocols.Injection;
 using Armadillo.Testing.RequestFailures;
 

@@ -2,6 +2,8 @@ namespace Armadillo.Testing.SuiteSweeps.Tests;
 
 public sealed class AcceptingRun() : SweptRun(NUnit, "Races")
 {
+    protected override string Filter => "Name!=Fails_by_itself";
+
     protected override string Accepted => """
         // Reviewed.
         [{
@@ -13,7 +15,7 @@ public sealed class AcceptingRun() : SweptRun(NUnit, "Races")
 
 public sealed class EmptyRun() : SweptRun(NUnit, "races")
 {
-    protected override string Filter => "Name=Ships";
+    protected override string Filter => "Name=Ships|Name=Fails_by_itself";
 
     protected override string Routes => "POST /vouchers/*";
 }
@@ -39,10 +41,10 @@ public sealed class NUnitTests(AcceptingRun run, EmptyRun empty) : IClassFixture
         Assert.Equal("Passed", run["Vouchers.Redeems"].Outcome);
 
     [Fact]
-    public void The_failure_of_a_test_does_not_count()
+    public void A_test_that_fails_by_itself_fails()
     {
-        Assert.Equal("NotExecuted", run["Orders.Fails_by_itself"].Outcome);
-        Assert.Contains("1 test failed, so the suite may not have sent all of its requests.", run.Output, StringComparison.Ordinal);
+        Assert.Equal("Failed", empty["Orders.Fails_by_itself"].Outcome);
+        Assert.Contains("1 test failed, so the suite may not have sent all of its requests.", empty.Output, StringComparison.Ordinal);
     }
 
     [Fact]

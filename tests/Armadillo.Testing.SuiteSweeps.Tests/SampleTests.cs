@@ -86,7 +86,7 @@ public sealed partial class SampleTests(SampleRun run) : IClassFixture<SampleRun
             @"(?s)race with its copy: POST /vouchers.*order ABBA.* │ .*written to credits.*Reached by: Club\.Tests\.SalesTests",
             run.Output);
         Assert.Contains("Replay: ARMADILLO_SWEEP=races ARMADILLO_SWEEP_ROUTES='POST /vouchers/{code}/redeem' dotnet test", run.Output);
-        Assert.Single(run.Output.Split('\n'), line => line.StartsWith("The tests' own results do not count", StringComparison.Ordinal));
+        Assert.Single(run.Output.Split('\n'), line => line.StartsWith("Calls to mocks that return a value", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -88,10 +88,18 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
     }
 
     [Fact]
-    public void The_findings_fail_the_run_and_the_failure_of_a_test_does_not_count()
+    public void A_test_that_fails_by_itself_fails_unless_replays_have_called_its_fake()
     {
         Assert.Equal(1, run.ExitCode);
-        Assert.Equal("NotExecuted", run["OnPostgres.Fails_by_itself"].Outcome);
+        Assert.Equal("Failed", run["OnPostgres.Fails_by_itself"].Outcome);
+        Assert.Equal("NotExecuted", run["Invitations.Counts_the_mails_after_the_stop"].Outcome);
+    }
+
+    [Fact]
+    public void A_written_route_that_was_not_swept_gets_an_entry_to_accept_it()
+    {
+        Assert.Contains("""{"route":"POST /pg/confirm","sweep":"all","finding":"NotSwept",""", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("written through POST /gap/memory", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]

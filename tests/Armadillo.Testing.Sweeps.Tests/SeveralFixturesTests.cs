@@ -10,14 +10,13 @@ public sealed class BalanceCache() : ForegroundSystem(new RedisSpec { Name = "db
 
 /// <summary>Sweeps actions whose servers are in two fixtures.</summary>
 [Collection(nameof(Ledger))]
-public sealed class SeveralFixturesTests(Ledger ledger, BalanceCache cache) : IClassFixture<BalanceCache>, IDisposable
+public sealed class SeveralFixturesTests(Ledger ledger, BalanceCache cache, RedisFixture plain)
+    : IClassFixture<BalanceCache>, IClassFixture<RedisFixture>, IDisposable
 {
     private readonly NpgsqlDataSource _database = NpgsqlDataSource.Create(ledger["db"].Access["connectionString"]);
     private readonly ConnectionMultiplexer _redis = ConnectionMultiplexer.Connect(cache["db"].Access["connectionString"]);
 
     private static RaceOptions Alone => new() { MaxPreemptions = 1, FreeRuns = 0 };
-
-    private RaceOptions Together => Alone with { OtherFixtures = [cache] };
 
     public void Dispose()
     {
@@ -26,9 +25,9 @@ public sealed class SeveralFixturesTests(Ledger ledger, BalanceCache cache) : IC
     }
 
     [Fact]
-    public async Task A_race_between_the_servers_of_two_fixtures_is_found()
+    public async Task A_race_between_the_servers_of_two_fixtures_is_found_although_the_test_names_only_one()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => ledger.SweepRacesAsync(_ => SetAsync(3), _ => SetAsync(8), Together));
+        var failure = await Assert.ThrowsAsync<SweepException>(() => ledger.SweepRacesAsync(_ => SetAsync(3), _ => SetAsync(8), Alone));
 
         Assert.Equal(SweepFindings.WrongData, failure.Findings);
         Assert.Matches("(?s)UPDATE accounts.*SET balance", failure.Message);
@@ -37,7 +36,7 @@ public sealed class SeveralFixturesTests(Ledger ledger, BalanceCache cache) : IC
     [Fact]
     public async Task A_correct_action_passes_and_the_data_of_both_is_compared()
     {
-        var result = await ledger.SweepRacesAsync(CountAsync, Together);
+        var result = await ledger.SweepRacesAsync(CountAsync, Alone);
 
         Assert.Equal(["accounts", "visits"], result.Summary.Compared);
         Assert.Empty(result.Summary.NotCovered);
@@ -55,13 +54,34 @@ public sealed class SeveralFixturesTests(Ledger ledger, BalanceCache cache) : IC
     }
 
     [Fact]
-    public async Task A_sweep_that_leaves_out_the_writes_to_another_fixture_says_so()
+    public async Task An_added_fixture_whose_reset_removes_what_the_action_needs_fails_the_sweep()
     {
-        var result = await ledger.SweepRacesAsync(_ => SetAsync(3), _ => SetAsync(8), Alone);
+        await _redis.GetDatabase().StringSetAsync("balance", 0);
 
-        Assert.Equal(
-            ["the writes to db of BalanceCache, which is not reset, disturbed or compared; add that fixture to the option OtherFixtures"],
-            result.Summary.NotCovered);
+        var failure = await Assert.ThrowsAsync<SweepException>(() => ledger.SweepRacesAsync(
+            async _ =>
+            {
+                await ExecuteAsync("UPDATE accounts SET balance = balance + 1");
+                if (await _redis.GetDatabase().KeyExistsAsync("balance"))
+                {
+                    await _redis.GetDatabase().StringIncrementAsync("balance");
+                }
+            },
+            Alone));
+
+        Assert.Matches("the writes to BalanceCache, .* Create its data in Arrange", failure.Message);
+    }
+
+    [Fact]
+    public async Task Writes_to_a_fixture_that_is_not_observed_fail_the_sweep_until_they_are_accepted()
+    {
+        Task CountElsewhereAsync(CancellationToken token) =>
+            Task.WhenAll(ExecuteAsync("UPDATE accounts SET balance = balance + 1"), plain.Server.ExecuteAsync("INCR", "visits"));
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => ledger.SweepRacesAsync(CountElsewhereAsync, Alone));
+        await ledger.SweepRacesAsync(CountElsewhereAsync, Alone with { Ignore = ["writes to RedisFixture"] });
+
+        Assert.Matches("""Put \[ObserveConnections] on RedisFixture.*\n.*Ignore = \["writes to RedisFixture"]$""", failure.Message);
     }
 
     [Fact]

@@ -174,7 +174,7 @@ internal sealed class ScopedTestRunner(
             aggregator.Clear();
         }
 
-        if (failure is not null && run.ReasonToIgnoreFailures is { } reason)
+        if (failure is not null && scope.ReasonToIgnoreFailures is { } reason)
         {
             aggregator.Clear();
             if (problems.Count == 0)

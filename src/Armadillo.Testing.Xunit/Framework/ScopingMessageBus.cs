@@ -34,7 +34,7 @@ internal sealed class ScopingMessageBus(
         var run = new XunitTestRun(test, cancellationToken);
         var requirements = testCase.TestMethod.Method.ToRuntimeMethod().GetCustomAttributes<RequirementAttribute>();
         var scope = await testCase.Run.BeginAsync(run, testClass, suppliedArguments, requirements).ConfigureAwait(false);
-        _current = (scope, run, new DeferringMessageBus(inner) { ReasonToIgnoreFailures = scope.ReasonToIgnoreFailures });
+        _current = (scope, run, new DeferringMessageBus(inner) { Scope = scope });
         return scope;
     }
 

@@ -63,8 +63,8 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
 {
     private readonly List<IMessageSinkMessage> _deferredMessages = [];
 
-    /// <inheritdoc cref="AssemblyRun.ReasonToIgnoreFailures"/>
-    public string? ReasonToIgnoreFailures { get; init; }
+    /// <summary>Knows whether a failure counts; null when each does.</summary>
+    public TestScope? Scope { get; init; }
 
     /// <summary>How the last test ended.</summary>
     public TestOutcome Outcome => _deferredMessages.FirstOrDefault() switch
@@ -89,7 +89,7 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
             return inner.QueueMessage(message);
         }
 
-        if (message is ITestFailed ignored && ReasonToIgnoreFailures is { } reason)
+        if (message is ITestFailed ignored && Scope?.ReasonToIgnoreFailures is { } reason)
         {
             var skip = new TestSkippedException($"{reason} {ignored.Messages.FirstOrDefault()}");
             message = new TestFailed(ignored.Test, ignored.ExecutionTime, ignored.Output, skip);

@@ -176,7 +176,7 @@ internal sealed class ScopedTestRunner(AssemblyRun run) : XunitTestRunnerBase<Sc
             ctxt.Aggregator.Clear();
         }
 
-        if (failure is not null && run.ReasonToIgnoreFailures is { } reason)
+        if (failure is not null && scope.ReasonToIgnoreFailures is { } reason)
         {
             ctxt.Aggregator.Clear();
             if (problems.Count == 0)

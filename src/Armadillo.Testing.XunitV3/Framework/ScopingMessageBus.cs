@@ -24,7 +24,7 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
 
     public async Task<TestScope> BeginAsync(string id, string displayName)
     {
-        var bus = new DeferringMessageBus(arguments.MessageBus) { IgnoresFailures = run.ReasonToIgnoreFailures is not null };
+        var bus = new DeferringMessageBus(arguments.MessageBus);
         var test = new TestIdentity(id, displayName, testCase.TestClassName, testCase.TestMethodName);
         var testRun = new SelfRunningTestRun(test, bus, arguments.CancellationTokenSource.Token);
         var requirements = testCase.TestMethod.Method.GetCustomAttributes<RequirementAttribute>();
@@ -35,6 +35,7 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
             scope.Follow(_lastScope);
         }
 
+        bus.Scope = scope;
         (_current, _lastScope) = ((scope, bus), scope);
         return scope;
     }

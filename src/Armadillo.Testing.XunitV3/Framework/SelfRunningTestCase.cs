@@ -68,8 +68,8 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
     private readonly StringBuilder _output = new();
     private readonly Dictionary<string, TestAttachment> _attachments = [];
 
-    /// <summary>Whether a failed test is reported as skipped, as it is while the suite is swept.</summary>
-    public bool IgnoresFailures { get; init; }
+    /// <summary>Knows whether a failure counts; null when each does.</summary>
+    public TestScope? Scope { get; set; }
 
     /// <summary>How many tests skipped themselves.</summary>
     public int SkippedCount { get; private set; }
@@ -99,7 +99,7 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
 
         if (message is ITestFailed failed)
         {
-            if (IgnoresFailures || TestSkippedException.Skips(failed.ExceptionTypes, failed.Messages))
+            if (Scope?.ReasonToIgnoreFailures is not null || TestSkippedException.Skips(failed.ExceptionTypes, failed.Messages))
             {
                 message = Skip(failed);
             }

@@ -112,13 +112,13 @@ public sealed class ArrangedSweep<TSpec, TValue>
     private RaceOptions Extend(RaceOptions? options) => (options ?? new RaceOptions()) with
     {
         Arrange = token => ArrangeAsync(options?.Arrange, token),
-        Invariant = token => CheckAsync(options?.Invariant, token),
+        Invariant = _invariants.Count == 0 ? options?.Invariant : token => CheckAsync(options?.Invariant, token),
     };
 
     private SweepOptions Extend(SweepOptions? options) => (options ?? new SweepOptions()) with
     {
         Arrange = token => ArrangeAsync(options?.Arrange, token),
-        Invariant = token => CheckAsync(options?.Invariant, token),
+        Invariant = _invariants.Count == 0 ? options?.Invariant : token => CheckAsync(options?.Invariant, token),
     };
 
     private async Task ArrangeAsync(Func<CancellationToken, Task>? option, CancellationToken cancellationToken)

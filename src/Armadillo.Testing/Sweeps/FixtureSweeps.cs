@@ -1,4 +1,3 @@
-using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Sweeps;
 using Armadillo.Testing.Sweeps.Races;
@@ -35,12 +34,19 @@ internal static class FixtureSweeps
         CancellationToken cancellationToken)
         where TSpec : ITopologySpec, new()
     {
+        ArgumentNullException.ThrowIfNull(fixture);
         ArgumentNullException.ThrowIfNull(application);
         ArgumentNullException.ThrowIfNull(action);
         options ??= new SweepOptions();
         var rules = GetRules(invariant, ToRules(options), nameof(options));
-        var host = CreateHost(
-            fixture, options.OtherFixtures, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
+        var fixtures = new SweptFixtures(fixture, options.OtherFixtures, rules?.SharedIgnore ?? new IgnoreList(options.Ignore))
+        {
+            Invariant = Combine(invariant, options.Invariant),
+            Arrange = options.Arrange,
+            Output = options.Output,
+            CancellationToken = cancellationToken,
+        };
+        var host = fixtures.CreateHost();
         var (spec, isObserved) = (application.Plan.Spec, host.Topology.Parts.ObservedLinks is not null);
         if (!isObserved && !spec.HasFailurePoints)
         {
@@ -50,8 +56,8 @@ internal static class FixtureSweeps
 
         if (isObserved && !options.Throw && !(spec.ObservesActivities && NamesActivity(options.Only)))
         {
-            var sweep = EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: true);
-            return NoteFindingsAsync(fixture, sweep);
+            var subject = new SweepSubject([action], application, rules);
+            return fixtures.SweepAsync(all => EffectSweep.RunAsync(all, subject, options, isCrash: true));
         }
 
         if (invariant is null || options.CallerRepeats)
@@ -73,6 +79,7 @@ internal static class FixtureSweeps
         CancellationToken cancellationToken)
         where TSpec : ITopologySpec, new()
     {
+        ArgumentNullException.ThrowIfNull(fixture);
         ArgumentNullException.ThrowIfNull(action);
         options ??= new SweepOptions();
         if (options.Throw)
@@ -81,10 +88,15 @@ internal static class FixtureSweeps
         }
 
         var rules = GetRules(invariant, ToRules(options), nameof(options));
-        var host = CreateHost(
-            fixture, options.OtherFixtures, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
-        var sweep = EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: false);
-        return NoteFindingsAsync(fixture, sweep);
+        var fixtures = new SweptFixtures(fixture, options.OtherFixtures, rules?.SharedIgnore ?? new IgnoreList(options.Ignore))
+        {
+            Invariant = Combine(invariant, options.Invariant),
+            Arrange = options.Arrange,
+            Output = options.Output,
+            CancellationToken = cancellationToken,
+        };
+        var subject = new SweepSubject([action], application, rules);
+        return fixtures.SweepAsync(host => EffectSweep.RunAsync(host, subject, options, isCrash: false));
     }
 
     public static Task<RaceSweepResult> RaceAsync<TSpec>(
@@ -95,6 +107,7 @@ internal static class FixtureSweeps
         CancellationToken cancellationToken)
         where TSpec : ITopologySpec, new()
     {
+        ArgumentNullException.ThrowIfNull(fixture);
         ArgumentNullException.ThrowIfNull(actions);
         if (actions.Count is < 2 or > MaxActions || actions.Contains(null))
         {
@@ -104,27 +117,15 @@ internal static class FixtureSweeps
         options ??= new RaceOptions();
         options.Validate(nameof(options), actions.Count);
         var rules = GetRules(invariant, ToRules(options), nameof(options));
-        var host = CreateHost(
-            fixture, options.OtherFixtures, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
-        return NoteFindingsAsync(fixture, RaceSweep.RunAsync(host, new SweepSubject([.. actions], Application: null, rules), options));
-    }
-
-    /// <summary>Tells the CI report the lines of the findings with which a sweep fails.</summary>
-    private static async Task<T> NoteFindingsAsync<T>(ITopologyFixture fixture, Task<T> sweep)
-    {
-        try
+        var fixtures = new SweptFixtures(fixture, options.OtherFixtures, rules?.SharedIgnore ?? new IgnoreList(options.Ignore))
         {
-            return await sweep.ConfigureAwait(false);
-        }
-        catch (SweepException failure)
-        {
-            foreach (var part in failure.Parts.Where(part => part.Location is not null))
-            {
-                fixture.AssemblyRun?.CiReport.AddThrownFinding(part.Message, part.Location!);
-            }
-
-            throw;
-        }
+            Invariant = Combine(invariant, options.Invariant),
+            Arrange = options.Arrange,
+            Output = options.Output,
+            CancellationToken = cancellationToken,
+        };
+        var subject = new SweepSubject([.. actions], Application: null, rules);
+        return fixtures.SweepAsync(host => RaceSweep.RunAsync(host, subject, options));
     }
 
     private static VerdictRules ToRules(SweepOptions options) => new()
@@ -135,7 +136,6 @@ internal static class FixtureSweeps
         IsRefusal = options.IsRefusal,
         SafeToRepeat = options.SafeToRepeat,
         IdempotencyHeaders = options.IdempotencyHeaders,
-        FailOnBlindSpots = options.FailOnBlindSpots,
         CallerRepeats = options.CallerRepeats,
     };
 
@@ -147,7 +147,6 @@ internal static class FixtureSweeps
         IsRefusal = options.IsRefusal,
         SafeToRepeat = options.SafeToRepeat,
         IdempotencyHeaders = options.IdempotencyHeaders,
-        FailOnBlindSpots = options.FailOnBlindSpots,
     };
 
     /// <returns>Null when the test has passed an invariant, which then decides alone.</returns>
@@ -155,16 +154,18 @@ internal static class FixtureSweeps
     {
         if (invariant is null)
         {
-            return rules;
+            return rules with { SharedIgnore = new IgnoreList(rules.Ignore) };
         }
 
-        if (rules is not { Ignore.Count: 0, Allow: SweepFindings.None, Disallow: SweepTolerances.None, IsRefusal: null }
-            or not { SafeToRepeat.Count: 0, IdempotencyHeaders.Count: 0, FailOnBlindSpots: false })
+        // The entries that accept a gap, such as "writes to Archive", have several words.
+        var ignoresData = rules.Ignore.Any(entry => !entry.Contains(' ', StringComparison.Ordinal));
+        if (ignoresData || rules is not { Allow: SweepFindings.None, Disallow: SweepTolerances.None, IsRefusal: null }
+            or not { SafeToRepeat.Count: 0, IdempotencyHeaders.Count: 0 })
         {
             throw new ArgumentException(
                 $"{nameof(SweepOptions.Ignore)}, {nameof(SweepOptions.Allow)}, {nameof(SweepOptions.Disallow)}, "
-                + $"{nameof(SweepOptions.IsRefusal)}, {nameof(SweepOptions.SafeToRepeat)}, {nameof(SweepOptions.IdempotencyHeaders)} and "
-                + $"{nameof(SweepOptions.FailOnBlindSpots)} have no effect when an invariant decides alone. "
+                + $"{nameof(SweepOptions.IsRefusal)}, {nameof(SweepOptions.SafeToRepeat)} and {nameof(SweepOptions.IdempotencyHeaders)} "
+                + "have no effect on the data when an invariant decides alone. "
                 + $"To compare the results too, pass the invariant as the option {nameof(SweepOptions.Invariant)}.",
                 parameter);
         }
@@ -184,41 +185,6 @@ internal static class FixtureSweeps
             await (invariant?.Invoke(outcomes, token) ?? Task.CompletedTask).ConfigureAwait(false);
             await further(token).ConfigureAwait(false);
         };
-    }
-
-    private static SweepHost CreateHost<TSpec>(
-        TopologyFixture<TSpec> fixture,
-        IReadOnlyList<ITopologyFixture> others,
-        Check? invariant,
-        Func<CancellationToken, Task>? arrange,
-        Action<string>? output,
-        CancellationToken cancellationToken)
-        where TSpec : ITopologySpec, new()
-    {
-        ArgumentNullException.ThrowIfNull(fixture);
-        ArgumentNullException.ThrowIfNull(others);
-        var fixtures = others.Prepend(fixture).DistinctBy(member => member.Topology).ToList();
-        var servers = new SweptServers(fixtures.ConvertAll(member => new SweptFixture(member.Topology, member.GetType().Name)));
-        var unobserved = fixtures.Find(member => member.Topology.Parts.ObservedLinks is null) ?? fixture;
-        var write = output ?? ((ITopologyFixture)fixture).TestBed!.Reports.WriteToTests;
-        return new SweepHost(servers, token => ResetAsync(fixtures, token), write, cancellationToken)
-        {
-            AdviceOnObserving = $"Put [ObserveConnections] on {unobserved.GetType().Name}, or on a class derived from it. "
-                + "It has no effect on a class that only holds a fixture, such as a WebApplicationFactory.",
-            Invariant = invariant,
-            Arrange = arrange,
-            WriteProgress = output,
-            ListOtherFixtures = () => OutsideWrites.FindFixtures(servers, fixtures[0].AssemblyRun),
-        };
-    }
-
-    /// <summary>While one fixture is reset, a worker may write to another that has been, so those are reset again.</summary>
-    private static async Task ResetAsync(List<ITopologyFixture> fixtures, CancellationToken cancellationToken)
-    {
-        foreach (var fixture in fixtures.Concat(fixtures.SkipLast(1)))
-        {
-            await fixture.ResetAsync(cancellationToken).ConfigureAwait(false);
-        }
     }
 
     /// <summary>The name of an activity's point is a phase, a source and a number, such as <c>after Npgsql #1</c>.</summary>

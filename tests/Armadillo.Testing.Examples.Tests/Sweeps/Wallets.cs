@@ -89,15 +89,18 @@ public sealed class VerdictTests(Bank bank) : IClassFixture<Bank>
     [Fact]
     public async Task The_page_shows_the_blind_spot()
     {
-        #region docs/sweeps/verdicts.md
-        var result = await bank.SweepRacesAsync(async token =>
+        var failure = await Assert.ThrowsAsync<SweepException>(async () =>
         {
-            var amount = Random.Shared.Next(1, 1_000_000);
-            await bank.ExecuteAsync($"UPDATE wallets SET cents = cents + {amount} WHERE id = 1", token);
+            #region docs/sweeps/verdicts.md
+            await bank.SweepRacesAsync(async token =>
+            {
+                var amount = Random.Shared.Next(1, 1_000_000);
+                await bank.ExecuteAsync($"UPDATE wallets SET cents = cents + {amount} WHERE id = 1", token);
+            });
+            #endregion
         });
-        #endregion
 
-        Manual.AssertShows("sweeps/verdicts.md", "The result equals that of a serial order, apart", result.ToString());
+        Manual.AssertShows("sweeps/verdicts.md", "The sweep has a blind spot", failure.Message);
     }
 }
 

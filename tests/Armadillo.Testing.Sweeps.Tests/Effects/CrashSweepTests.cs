@@ -76,10 +76,14 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
     }
 
     [Fact]
-    public async Task A_sweep_that_passes_lists_its_points_with_the_marked_ones_and_the_traffic_that_bypasses_the_links()
+    public async Task Traffic_that_bypasses_a_link_fails_the_sweep_until_it_is_accepted_and_a_pass_lists_it_and_the_marked_points()
     {
-        await SweepAsync($"/marked?port={shop["db"].Endpoint!.Port}", Options);
+        var path = $"/marked?port={shop["db"].Endpoint!.Port}";
 
+        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(path, Options with { Only = "order-stored #1" }));
+        await SweepAsync(path, Options with { Ignore = ["traffic of web to db"] });
+
+        Assert.EndsWith("""Ignore = ["traffic of web to db"]""", failure.Message, StringComparison.Ordinal);
         Assert.Equal(
             """
             The invariant holds after a crash of web at 3 points:
@@ -89,7 +93,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
             Decided by a timer:
               - web counted as waiting for a held request after 0.15 s without work
             Not covered:
-              - the traffic of web to db, which bypasses its link; use {db:address}
+              - the traffic of web to db, which bypasses its link. Give it {db:address}.
               - files and memory, and work that a timer starts after the system has become idle
             """,
             _output[^1]);

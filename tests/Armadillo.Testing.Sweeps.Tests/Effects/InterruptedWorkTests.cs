@@ -18,4 +18,16 @@ public sealed class InterruptedWorkTests(Worker worker, TestDatabase database) :
         Assert.Matches(@"COMMIT \(UPDATE jobs\) +\[ok\]\n.*INSERT orders +\[1 row, response lost\]", failure.Message);
         Assert.Contains("Actual:   2", failure.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_job_that_is_not_resumed_in_time_fails_the_sweep_and_names_the_timeout()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => worker.SweepAsync(
+            worker["web"],
+            token => worker["web"].HttpClient.PostAsync("/jobs", token),
+            token => database.ExecuteAsync("UPDATE jobs SET leased_until = now() + interval '1 hour'", cancellationToken: token),
+            new SweepOptions { Only = "after INSERT orders", RecoveryTimeout = TimeSpan.Zero }));
+
+        Assert.Matches("""DELETE jobs did not follow.*raise the option RecoveryTimeout.*\n.*\["missing DELETE jobs"]$""", failure.Message);
+    }
 }

@@ -109,6 +109,36 @@ public sealed class ReviewTests : IDisposable
     }
 
     [Fact]
+    public async Task A_written_route_that_was_not_swept_fails_the_run_until_its_entry_has_a_reason()
+    {
+        _ledger.Add(Passed("POST /a"));
+        LeaveOut("POST /files", GapKind.Request);
+        var publisher = CreatePublisher([]);
+
+        Assert.Matches("(?s)written through POST /files, .*: the reason.*\"NotSwept\"", publisher.End(_ => { }));
+        await publisher.SaveUnsweptRoutesAsync();
+        var written = await File.ReadAllTextAsync(EntriesPath);
+        await File.WriteAllTextAsync(EntriesPath, written.Replace("\"\"", "\"Reviewed.\"", StringComparison.Ordinal));
+
+        Assert.Null(CreatePublisher([]).End(_ => { }));
+        Assert.Empty(new SuiteReport(_ledger, AcceptedFindings.Load(EntriesPath)).ListEntryRemarks());
+        _ledger.Add(Passed("POST /files"));
+        Assert.Single(new SuiteReport(_ledger, AcceptedFindings.Load(EntriesPath)).Entries.Obsolete);
+    }
+
+    [Fact]
+    public void A_route_that_was_partly_swept_or_cut_off_by_the_time_limit_or_never_written_fails_no_run()
+    {
+        _ledger.Add(Passed("POST /partly"));
+        LeaveOut("POST /partly", GapKind.Request);
+        LeaveOut("POST /late", GapKind.TimeLimit);
+        _ledger.AddEndpoints(["POST /untested", "POST /refused"]);
+        _ledger.AddWithoutWrite("POST /refused", "409");
+
+        Assert.Null(CreatePublisher([]).End(_ => { }));
+    }
+
+    [Fact]
     public async Task A_run_that_is_cut_off_leaves_its_entries_and_a_page_that_says_so()
     {
         await File.WriteAllTextAsync(PagePath, "An earlier run");
@@ -143,6 +173,9 @@ public sealed class ReviewTests : IDisposable
 
     private static AcceptedFindings Accept(params string[] routes) =>
         new(AcceptedFindings.FileName, [.. routes.Select(route => Finding(route) with { Reason = "Reviewed." })]);
+
+    private void LeaveOut(string route, GapKind kind) =>
+        _ledger.AddLeftOut(route, new SweepGap(kind, "the reason"), new TestIdentity("1", "Test"), hasWritten: true);
 
     private SuiteReport Report(params string[] acceptedRoutes) => new(_ledger, Accept(acceptedRoutes));
 

@@ -10,21 +10,20 @@ public sealed class BlindSweepTests(Ledger system, TestDatabase database)
     private static readonly RaceOptions _races = new() { FreeRuns = 0 };
 
     [Fact]
-    public async Task A_lost_deposit_of_a_random_amount_is_a_blind_spot_in_the_first_line_and_the_option_makes_it_fail()
+    public async Task A_lost_deposit_of_a_random_amount_fails_as_a_blind_spot_unless_Ignore_names_it_or_there_is_an_invariant()
     {
         var amount = 1000;
-        var options = _races with { Arrange = _ => Task.FromResult(amount += 1111) };
+        var sweep = system.Arrange(_ => Task.FromResult(amount += 1111));
+        var options = _races with { MaxOrders = 3, Ignore = ["audit"] };
 
-        var result = await system.SweepRacesAsync(DepositAsync, options);
-        var failure = await Assert.ThrowsAsync<SweepException>(
-            () => system.SweepRacesAsync(DepositAsync, options with { FailOnBlindSpots = true, MaxOrders = 3 }));
+        var failure = await Assert.ThrowsAsync<SweepException>(() => sweep.SweepRacesAsync((_, token) => DepositAsync(token), options));
+        var ignored = await sweep.SweepRacesAsync((_, token) => DepositAsync(token), options with { Ignore = ["accounts.balance"] });
+        var result = await sweep.WithInvariant((_, _) => Task.CompletedTask).SweepRacesAsync((_, token) => DepositAsync(token), options);
 
-        Assert.StartsWith(
-            "The result equals that of a serial order, apart from 1 blind spot (accounts.balance: use fixed test data or an invariant),",
-            $"{result}",
-            StringComparison.Ordinal);
+        Assert.StartsWith("The sweep has a blind spot: it cannot compare accounts.balance, ", failure.Message, StringComparison.Ordinal);
+        Assert.EndsWith("""Ignore = ["audit", "accounts.balance"]""", failure.Message, StringComparison.Ordinal);
+        Assert.Empty(ignored.Summary.BlindSpots);
         Assert.Equal(("accounts.balance", false), (Assert.Single(result.Summary.BlindSpots).Subject, result.IsComplete));
-        Assert.StartsWith("The sweep has 1 blind spot (accounts.balance: ", failure.Message, StringComparison.Ordinal);
 
         async Task DepositAsync(CancellationToken token)
         {
@@ -69,18 +68,50 @@ public sealed class BlindSweepTests(Ledger system, TestDatabase database)
         }
     }
 
-    [Theory]
-    [InlineData(null, 1)]
-    [InlineData("NOTIFY*", 0)]
-    public async Task A_notification_is_a_blind_spot_until_Ignore_names_it(string? pattern, int count)
+    [Fact]
+    public async Task A_notification_in_every_run_is_a_blind_spot_until_Ignore_names_it()
     {
-        var points = await system.SweepLostResponsesAsync(
-            token => database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; NOTIFY orders", cancellationToken: token),
-            new SweepOptions { RecoveryTimeout = TimeSpan.Zero, Ignore = pattern is null ? [] : [pattern] });
+        var options = new SweepOptions { RecoveryTimeout = TimeSpan.Zero };
 
-        var summary = points;
-        Assert.Equal(count, summary.BlindSpots.Count(spot => spot.Subject.StartsWith("NOTIFY", StringComparison.Ordinal)));
-        Assert.Equal(count == 1, $"{summary}".Split('\n')[0].Contains("NOTIFY orders", StringComparison.Ordinal));
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepLostResponsesAsync(OrderAsync, options));
+        var summary = await system.SweepLostResponsesAsync(OrderAsync, options with { Ignore = ["NOTIFY orders"] });
+
+        Assert.EndsWith("""Ignore = ["NOTIFY orders"]""", failure.Message, StringComparison.Ordinal);
+        Assert.Empty(summary.BlindSpots);
+
+        Task OrderAsync(CancellationToken token) =>
+            database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; NOTIFY orders", cancellationToken: token);
+    }
+
+    [Fact]
+    public async Task What_only_the_first_use_does_and_a_new_token_fail_no_sweep()
+    {
+        var isFirstUse = true;
+
+        var result = await system.SweepRacesAsync(
+            async token =>
+            {
+                var firstUse = Interlocked.Exchange(ref isFirstUse, false) ? "; NOTIFY started; INSERT INTO lines DEFAULT VALUES" : "";
+                await database.ExecuteAsync($"INSERT INTO orders DEFAULT VALUES{firstUse}", cancellationToken: token);
+                return new { resetToken = Random.Shared.Next(100_000, 1_000_000) };
+            },
+            _races);
+
+        Assert.Contains(result.Summary.BlindSpots, spot => spot.Subject == "response.resetToken");
+    }
+
+    [Fact]
+    public async Task A_write_to_another_row_in_each_run_is_a_blind_spot()
+    {
+        var id = 0;
+        var options = _races with { Arrange = _ => Task.FromResult(id = (id % 2) + 1) };
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
+            token => database.ExecuteAsync(
+                $"INSERT INTO orders DEFAULT VALUES; DELETE FROM accounts WHERE id = {id}", cancellationToken: token),
+            options));
+
+        Assert.Matches("blind spot: it cannot compare .*accounts", failure.Message);
     }
 
     [Theory]
@@ -90,7 +121,11 @@ public sealed class BlindSweepTests(Ledger system, TestDatabase database)
     {
         // Each control that is made to explain the order has a line of its own, so only the order has the other guest.
         var guest = "ann";
-        var options = _races with { Output = line => guest = line.Contains(step, StringComparison.Ordinal) ? "bob and cy" : "ann" };
+        var options = _races with
+        {
+            Output = line => guest = line.Contains(step, StringComparison.Ordinal) ? "bob and cy" : "ann",
+            Invariant = _ => Task.CompletedTask,
+        };
 
         var result = await system.SweepRacesAsync(
             async token =>

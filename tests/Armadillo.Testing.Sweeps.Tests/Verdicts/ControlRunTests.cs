@@ -67,7 +67,11 @@ public sealed class ControlRunTests(Bookings system, TestDatabase database)
     public async Task A_response_that_first_varies_late_is_explained_although_the_other_order_has_the_same_data()
     {
         var token = "first";
-        var options = _races with { Output = line => token = line.Contains("order 1", StringComparison.Ordinal) ? "second" : token };
+        var options = _races with
+        {
+            Output = line => token = line.Contains("order 1", StringComparison.Ordinal) ? "second" : token,
+            Invariant = _ => Task.CompletedTask,
+        };
 
         var result = await system.SweepRacesAsync(
             cancellation => database.ExecuteAsync("DELETE FROM accounts WHERE id = 1", cancellationToken: cancellation),
@@ -234,14 +238,16 @@ public sealed class ControlRunTests(Bookings system, TestDatabase database)
     }
 
     [Fact]
-    public async Task A_written_table_that_the_reset_leaves_alone_is_named()
+    public async Task A_written_table_that_the_reset_leaves_alone_fails_the_sweep_until_Ignore_names_it()
     {
-        var result = await system.SweepRacesAsync(
-            token => database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; UPDATE heartbeats SET at = now()", cancellationToken: token),
-            _races);
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(OrderAsync, _races));
+        var result = await system.SweepRacesAsync(OrderAsync, _races with { Ignore = ["heartbeats"] });
 
+        Assert.Matches("""which ExcludeFromReset names.*\n.*Ignore = \["heartbeats"]$""", failure.Message);
         Assert.Contains("the data of heartbeats on db, which ExcludeFromReset names", result.Summary.NotCovered);
-        Assert.False(result.IsComplete);
+
+        Task OrderAsync(CancellationToken token) =>
+            database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; UPDATE heartbeats SET at = now()", cancellationToken: token);
     }
 }
 
@@ -254,7 +260,9 @@ public sealed class ApplicationControlTests(StartingShop shop) : IClassFixture<S
     [Fact]
     public async Task What_the_application_writes_at_its_start_is_not_the_work_of_the_action()
     {
-        var points = await shop.SweepAsync(shop["web"], token => Post("/process-id", token), _options);
+        var options = _options with { Invariant = _ => Task.CompletedTask };
+
+        var points = await shop.SweepAsync(shop["web"], token => Post("/process-id", token), options);
 
         Assert.Equal(SweepTolerances.WorkAtStartup, points.Tolerances);
         Assert.Contains("bookings.seat_id", points.Masked);
@@ -273,11 +281,13 @@ public sealed class ApplicationControlTests(StartingShop shop) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Work_that_comes_after_the_system_has_looked_idle_becomes_a_part_of_the_controls()
+    public async Task Work_that_comes_after_the_system_has_looked_idle_is_no_finding_and_asks_for_a_longer_quiet_period()
     {
-        var points = await shop.SweepLostResponsesAsync(token => Post("/late", token), _options, shop["web"]);
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => shop.SweepLostResponsesAsync(token => Post("/late", token), _options, shop["web"]));
 
-        Assert.Equal(["lines", "orders"], points.Compared);
+        Assert.Equal(SweepFindings.None, failure.Findings);
+        Assert.Matches("""Raise the setting Tests:QuietPeriod .* to \d+s.\n.*Ignore = \["late INSERT lines"]$""", failure.Message);
     }
 
     private Task<HttpResponseMessage> Post(string path, CancellationToken token) =>

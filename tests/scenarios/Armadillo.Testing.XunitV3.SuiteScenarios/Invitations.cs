@@ -54,6 +54,31 @@ public sealed class Invitations(Guests guests) : IClassFixture<Guests>
         }
     }
 
+    /// <summary>The stop of an application sweeps its requests, so the fake has the mails of their replays too.</summary>
+    [Fact]
+    public async Task Counts_the_mails_after_the_stop()
+    {
+        await using var database = NpgsqlDataSource.Create(guests.ConnectionString);
+        var fake = new FakeSender();
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseTestServer();
+        builder.Services.AddSingleton<IEmailSender>(fake);
+        await using var app = builder.Build();
+        app.MapPost("/guests", async (IEmailSender sender) =>
+        {
+            await using var command = database.CreateCommand("INSERT INTO guests VALUES (true)");
+            await command.ExecuteNonQueryAsync();
+            await sender.SendEmailAsync("bob@example.org", "Welcome", "Come");
+        });
+        await app.StartAsync();
+
+        await app.GetTestClient().PostAsync("/guests", null);
+        await app.StopAsync();
+
+        Assert.Single(fake.Recipients);
+    }
+
     private sealed class FakeSender : IEmailSender
     {
         public ConcurrentQueue<string> Recipients { get; } = [];

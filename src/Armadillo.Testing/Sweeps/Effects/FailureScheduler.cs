@@ -20,6 +20,9 @@ internal sealed class FailureScheduler(
     /// <summary>The request at which the connections froze; null before, and for a point without one.</summary>
     private WireRequest? _last;
 
+    /// <summary>The effects that background work still owed at the failure; none if no such work had begun.</summary>
+    private List<EffectId> _owed = [];
+
     private bool _isOver;
     private bool _isAtMark;
     private bool _isKilled;
@@ -39,6 +42,12 @@ internal sealed class FailureScheduler(
 
     /// <summary>Whether a retry came only after the invariant had held. It may not have ended yet.</summary>
     public bool HasSeenLateRetry { get; private set; }
+
+    /// <summary>The next effect of background work that the failure has interrupted for longer than the wait; null for none.</summary>
+    public EffectId? Unresumed { get; private set; }
+
+    /// <summary>How long the run waits for interrupted work.</summary>
+    public TimeSpan ResumptionTimeout => SweepTiming.Max(recoveryTimeout, Timing.Resumption);
 
     private bool IsAtPoint => HasReachedPoint || _isAtMark || _late is not null || (point.After is null && _withheld.Count > 0);
 
@@ -85,6 +94,9 @@ internal sealed class FailureScheduler(
             Freeze(request);
         }
     }
+
+    private static bool IsResumable(RecordedEffect effect) =>
+        effect is { Id: { IsMarked: false, IsUncommitted: false }, IsUnreadable: false };
 
     /// <summary>The number of an unreadable request does not say which it is.</summary>
     private List<EffectId> Identify(WireRequest request, EffectId id) => request.IsUnreadable ? Matcher.Match(request) : [id];
@@ -170,6 +182,8 @@ internal sealed class FailureScheduler(
 
     private IEnumerable<Wait> Fail()
     {
+        var background = effects.Where(effect => effect.IsInBackground && IsResumable(effect)).Select(effect => effect.Id).ToList();
+        _owed = background.Exists(HasHappened) ? background.FindAll(id => !HasHappened(id)) : [];
         if (point.After is not null && _last is { HasResponse: false })
         {
             var time = SweepTiming.Format(Timing.Processing);
@@ -219,13 +233,15 @@ internal sealed class FailureScheduler(
     {
         // Nobody resumes the work of a request in an application that does nothing by itself.
         var hasPollers = Setting.Housekeeping.Requests.Count > 0;
-        var resumable = effects.Where(effect => effect.Id is { IsMarked: false, IsUncommitted: false } && !effect.IsUnreadable)
+        var resumable = effects.Where(IsResumable)
             .Where(effect => HadBegun && (effect.IsInBackground || hasPollers)).Select(effect => effect.Id).ToList();
-        var timeout = SweepTiming.Max(recoveryTimeout, Timing.Resumption);
-        yield return Until(() => resumable.TrueForAll(HasHappened), timeout);
+        yield return Until(() => resumable.TrueForAll(HasHappened), ResumptionTimeout);
+
+        // Work that has gone on in another way, as a job does that finds itself done, will not be repeated.
+        Unresumed = _owed.Exists(HasHappened) ? null : _owed.Find(id => resumable.Contains(id));
         if (resumable.Find(id => !HasHappened(id)) is { } missing)
         {
-            TimerDecisions.Add($"{missing.Name} did not follow '{point.Id}' within {SweepTiming.Format(timeout)}");
+            TimerDecisions.Add($"{missing.Name} did not follow '{point.Id}' within {SweepTiming.Format(ResumptionTimeout)}");
         }
     }
 }

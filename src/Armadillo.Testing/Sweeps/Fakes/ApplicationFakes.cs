@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Callbacks;
@@ -8,7 +9,8 @@ namespace Armadillo.Testing.Sweeps;
 
 /// <summary>The fakes of one application. Its tests get them as they are, and the application gets proxies that report the calls.</summary>
 /// <param name="code">Tells the tests from the application.</param>
-internal sealed class ApplicationFakes(TestCode code)
+/// <param name="replayed">Gets the fakes that replays call.</param>
+internal sealed class ApplicationFakes(TestCode code, ReplayedFakes replayed)
 {
     private const string Purpose = "watch the calls to a fake";
     private const string OwnError = "the library has failed to watch them";
@@ -16,6 +18,7 @@ internal sealed class ApplicationFakes(TestCode code)
     private readonly ConditionalWeakTable<object, ConcurrentDictionary<Type, object>> _proxies = [];
     private readonly ConcurrentDictionary<FakeGap, bool> _unwatched = [];
     private volatile FakeCallLog? _log;
+    private volatile ReplayedFakeUse? _lastReplayedUse;
 
     public TestCode Code => code;
 
@@ -31,6 +34,23 @@ internal sealed class ApplicationFakes(TestCode code)
 
     /// <summary>The fakes without a proxy that any request may call.</summary>
     public IEnumerable<FakeGap> Unwatched => _unwatched.Keys;
+
+    /// <summary>The application's last call to a fake whose state a replay may have changed; null for none.</summary>
+    public ReplayedFakeUse? LastReplayedUse => _lastReplayedUse;
+
+    /// <summary>Notes a call that a fake may remember.</summary>
+    public void NoteUse(Type service, object target)
+    {
+        if (Log is not null)
+        {
+            replayed.Add(target);
+        }
+
+        if (replayed.Contains(target))
+        {
+            _lastReplayedUse = new ReplayedFakeUse(FakeGap.Name(service), Stopwatch.GetTimestamp());
+        }
+    }
 
     public void AddUnwatched(Type service, string reason) => _unwatched[FakeGap.Of(service, reason)] = true;
 
@@ -99,6 +119,7 @@ internal sealed class ApplicationFakes(TestCode code)
             }
 
             Log?.Add(FakeGap.Of(service, obstacle));
+            NoteUse(service, target);
         }
 
         return target;

@@ -79,6 +79,12 @@ internal class FakeProxy : DispatchProxy
     /// <returns>The number of items in the lists of the fake, if the call may turn out to be a command; otherwise null.</returns>
     private int? NoteCall(MethodInfo method, object?[] arguments)
     {
+        // A fake clock or user answers every request, and remembers nothing.
+        if (IsCommand(method) || arguments.Length > 0)
+        {
+            _fakes.NoteUse(_service, _target);
+        }
+
         var log = _fakes.Log;
         if (IsCommand(method) || _fakes.KeptMethods.ContainsKey(method))
         {

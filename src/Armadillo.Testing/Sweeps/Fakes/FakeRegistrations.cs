@@ -11,9 +11,10 @@ internal static class FakeRegistrations
     /// <param name="services">The services of an application, with those of its tests.</param>
     /// <param name="code">Tells the tests from the application.</param>
     /// <param name="isIgnored">Gets the name of an interface, and returns whether its fake is left alone. Default: none is.</param>
-    public static void Wrap(IServiceCollection services, TestCode code, Predicate<string>? isIgnored = null)
+    /// <param name="replayed">The fakes that the replays of the run have called. Default: those of this application alone.</param>
+    public static void Wrap(IServiceCollection services, TestCode code, Predicate<string>? isIgnored = null, ReplayedFakes? replayed = null)
     {
-        var fakes = new ApplicationFakes(code);
+        var fakes = new ApplicationFakes(code, replayed ?? new ReplayedFakes());
         fakes.Watch(service: null, () => Replace(services, fakes, isIgnored));
         services.AddSingleton(fakes);
     }

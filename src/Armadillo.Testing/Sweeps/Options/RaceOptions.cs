@@ -8,8 +8,8 @@ public sealed partial record RaceOptions
 {
     internal const string FreeRunsName = "free runs";
 
-    /// <summary>How many times the default budget the orders with one preemption get.</summary>
-    internal const int DefaultBudgetFactor = 6;
+    /// <summary>The default limit for the orders with one preemption, which find most races.</summary>
+    internal const int DefaultMaxEarlyOrders = 500;
 
     internal static readonly TimeSpan DefaultTimeBudget = TimeSpan.FromSeconds(20);
 
@@ -18,19 +18,22 @@ public sealed partial record RaceOptions
 
     /// <summary>
     /// Further fixtures whose servers the actions use. They are reset, disturbed and compared together with those of the swept fixture,
-    /// and need <see cref="ObserveConnectionsAttribute"/> too. Default: none, and the summary names a fixture that was written to.
+    /// and need <see cref="ObserveConnectionsAttribute"/> too. Default: the fixtures that the actions turn out to write to.
     /// </summary>
     public IReadOnlyList<ITopologyFixture> OtherFixtures { get; init; } = [];
 
     /// <summary>How often an order may interrupt an action that could go on, 1 or more. Default: 2.</summary>
     public int MaxPreemptions { get; init; } = 2;
 
-    /// <summary>The budget: the number of orders after which the sweep ends, 3 or more. Default: 200.</summary>
-    public int MaxOrders { get; init; } = 200;
+    /// <summary>
+    /// The number of orders after which the sweep ends, 3 or more. Default: 200, and 500 while orders with one preemption remain. The sweep
+    /// fails if the default leaves out such orders.
+    /// </summary>
+    public int MaxOrders { get => ChosenMaxOrders ?? 200; init => ChosenMaxOrders = value; }
 
     /// <summary>
     /// The time after which no further interleaved order begins, multiplied by the option TimeoutMultiplier. The free runs after the first
-    /// ten get a quarter more. The undisturbed runs and the serial orders come before it. Default: 20 s, and 2 minutes for the orders with
+    /// ten get a quarter more. The undisturbed runs and the serial orders come before it. Default: 20 s, and no limit for the orders with
     /// one preemption.
     /// </summary>
     public TimeSpan? TimeBudget { get; init; }
@@ -71,14 +74,14 @@ public sealed partial record RaceOptions
     /// <inheritdoc cref="SweepOptions.IdempotencyHeaders"/>
     public IReadOnlyList<string> IdempotencyHeaders { get; init; } = [];
 
-    /// <inheritdoc cref="SweepOptions.FailOnBlindSpots"/>
-    public bool FailOnBlindSpots { get; init; }
-
     /// <inheritdoc cref="SweepOptions.IsRefusal"/>
     public Func<HttpResponseMessage, string, bool>? IsRefusal { get; init; }
 
     /// <inheritdoc cref="SweepOptions.Invariant"/>
     public Func<CancellationToken, Task>? Invariant { get; init; }
+
+    /// <summary>Null unless the test has set <see cref="MaxOrders"/>.</summary>
+    internal int? ChosenMaxOrders { get; private init; }
 
     internal static bool IsLetters(string only) => Letters().IsMatch(only);
 

@@ -24,7 +24,7 @@ public sealed record SweepOptions
 
     /// <summary>
     /// Further fixtures whose servers the action uses. They are reset, disturbed and compared together with those of the swept fixture,
-    /// and need <see cref="ObserveConnectionsAttribute"/> too. Default: none, and the summary names a fixture that was written to.
+    /// and need <see cref="ObserveConnectionsAttribute"/> too. Default: the fixtures that the action turns out to write to.
     /// </summary>
     public IReadOnlyList<ITopologyFixture> OtherFixtures { get; init; } = [];
 
@@ -52,8 +52,9 @@ public sealed record SweepOptions
     /// <summary>
     /// What a sweep without an invariant does not compare: tables, collections, groups of keys and servers, or their fields, as in
     /// <c>audit</c> and <c>outbox.attempts</c>. <c>options[name=cron]</c> is a row by its key, <c>response.NAME</c> is a field of the
-    /// responses, <c>POST /search</c> is a call, and <c>*</c> stands for any text. A blind spot that it names is none. Default: nothing.
+    /// responses, <c>POST /search</c> is a call, and <c>*</c> stands for any text. Default: nothing.
     /// </summary>
+    /// <remarks>It also accepts the blind spots and other gaps that fail a sweep. The message of that failure has the entries.</remarks>
     public IReadOnlyList<string> Ignore { get; init; } = [];
 
     /// <summary>The levels of findings that do not fail a sweep without an invariant. Its summary lists them. Default: none.</summary>
@@ -74,9 +75,6 @@ public sealed record SweepOptions
     /// </summary>
     public IReadOnlyList<string> IdempotencyHeaders { get; init; } = [];
 
-    /// <summary>Whether a sweep without an invariant fails if it has <see cref="SweepSummary.BlindSpots"/>. Default: no.</summary>
-    public bool FailOnBlindSpots { get; init; }
-
     /// <summary>
     /// Gets a response below 400 and its body, and returns whether the application has refused the action, as a form with an error does.
     /// Default: the serial runs and the form of the response tell.
@@ -84,5 +82,6 @@ public sealed record SweepOptions
     public Func<HttpResponseMessage, string, bool>? IsRefusal { get; init; }
 
     /// <summary>A further check for a sweep without an invariant. It throws while the data is inconsistent. Default: none.</summary>
+    /// <remarks>With it, a blind spot does not fail the sweep, so let it check the data that the sweep cannot compare.</remarks>
     public Func<CancellationToken, Task>? Invariant { get; init; }
 }

@@ -28,7 +28,7 @@ public sealed class SweepSummary : IReadOnlyList<string>
     /// <summary>The differences that a tolerance or the option <c>Allow</c> has accepted, each with its reason.</summary>
     public IReadOnlyList<string> Accepted { get; internal set; } = [];
 
-    /// <summary>What the actions write, send or return, and the sweep could not compare.</summary>
+    /// <summary>What the sweep could not compare, and has left to the option <c>Invariant</c> or taken as harmless.</summary>
     public IReadOnlyList<BlindSpot> BlindSpots { get; internal set; } = [];
 
     /// <summary>What the sweep could not see, try or compare.</summary>

@@ -142,13 +142,13 @@ internal sealed class RaceSweep
     /// <returns>Whether no order is left.</returns>
     private async Task<bool> SearchAsync()
     {
-        // A busy machine must not cost the orders that find most races, so by default these get more time.
+        // Orders with one preemption find most races. By default no clock limits them, so a busy machine changes no result.
         var budget = Host.Deadlines.Scale(_options.TimeBudget ?? RaceOptions.DefaultTimeBudget);
-        var longBudget = _options.TimeBudget is null ? RaceOptions.DefaultBudgetFactor * budget : budget;
+        var maxOrders = _options.ChosenMaxOrders ?? RaceOptions.DefaultMaxEarlyOrders;
         var clock = Stopwatch.StartNew();
         var reportingTime = TimeSpan.Zero;
-        while (_report.PlanCount < _options.MaxOrders && clock.Elapsed - reportingTime < longBudget
-            && _orders.TakeNext(preemptionLimit: clock.Elapsed - reportingTime < budget ? int.MaxValue : 1) is { } plan)
+        while (_report.PlanCount < maxOrders && (HasTime() || _options.TimeBudget is null)
+            && _orders.TakeNext(preemptionLimit: HasTime() && _report.PlanCount < _options.MaxOrders ? int.MaxValue : 1) is { } plan)
         {
             var (start, findingCount) = (clock.Elapsed, _collected?.Reports.Count);
             if (await TryAsync(plan).ConfigureAwait(false) is { } order)
@@ -171,14 +171,21 @@ internal sealed class RaceSweep
 
         _report.HasLeftOutEarlyOrders = early is not null;
 
-        var limit = _report.PlanCount < _options.MaxOrders
+        var orderLimit = early is null ? _options.MaxOrders : maxOrders;
+        var limit = _report.PlanCount < orderLimit
             ? $"{nameof(RaceOptions.TimeBudget)}, which is {SweepTiming.Format(budget)}"
-            : $"{nameof(RaceOptions.MaxOrders)}, which is {_options.MaxOrders}";
+            : $"{nameof(RaceOptions.MaxOrders)}, which is {orderLimit}";
+        var isUnwanted = early is not null && _options.ChosenMaxOrders is null && _report.PlanCount >= maxOrders;
+        var advice = $"Orders with one preemption remain, and those find most races. Set the option {nameof(RaceOptions.MaxOrders)} = "
+            + $"{4 * maxOrders} to try more, or {nameof(RaceOptions.MaxOrders)} = {maxOrders} to accept that.";
         _session.Coverage.AddGap(new SweepGap(GapKind.Orders, $"the orders beyond {limit}; the next would be \"{next.Name}\"")
         {
             Observation = "some orders of the race, because there are too many to try",
+            Advice = isUnwanted ? advice : null,
         });
         return false;
+
+        bool HasTime() => clock.Elapsed - reportingTime < budget;
     }
 
     /// <returns>The steps; null when the plan could not be followed.</returns>

@@ -83,6 +83,7 @@ internal sealed class SweepActions(
                 coverage.AddGap(new SweepGap(GapKind.UnfinishedRun, $"the rest of {host.Step}: {failure.Message}")
                 {
                     Observation = "a run in which a copy never responded",
+                    Advice = "If the action is only slow, raise TimeoutMultiplier. Otherwise, give the call that hangs a timeout.",
                 });
             }
             else

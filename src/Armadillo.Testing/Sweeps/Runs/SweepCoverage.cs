@@ -33,7 +33,7 @@ internal sealed class SweepCoverage
             text.AppendList("Decided by a timer:", _timerDecisions.Take(MaxDecisions).Concat(rest > 0 ? [$"and {rest} more"] : []));
         }
 
-        if (_gaps.Select(gap => gap.Text).Concat(furtherGaps).ToList() is [_, ..] gaps)
+        if (_gaps.Select(gap => gap.Advice is null ? gap.Text : $"{gap.Text}. {gap.Advice}").Concat(furtherGaps).ToList() is [_, ..] gaps)
         {
             text.AppendList("Not covered:", gaps);
         }

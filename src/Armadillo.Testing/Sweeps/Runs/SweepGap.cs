@@ -30,6 +30,9 @@ internal enum GapKind
     /// <summary>In a suite: a request or a pair that was not swept.</summary>
     Request,
 
+    /// <summary>In a suite: a request or a pair for which the setting <c>SweepTimeLimit</c> has left no time.</summary>
+    TimeLimit,
+
     /// <summary>In a suite: a copy that does not do what its original did.</summary>
     Copy,
 }
@@ -50,8 +53,14 @@ internal sealed record SweepGap(GapKind Kind, string Text)
     /// <summary>Whether a bug in what the actions do could hide in it.</summary>
     public bool IsBlindSpot => Kind == GapKind.Data || Table is not null;
 
-    /// <summary>The fields, tables or effects of a blind spot, as the option <c>Ignore</c> takes them. Default: the observation.</summary>
-    public IReadOnlyList<string> Subjects { get => field ?? [Observation]; init; }
+    /// <summary>Whether a blind spot is a credential, a copied id, or something that only some runs have. It fails no sweep.</summary>
+    public bool IsHarmless { get; init; }
+
+    /// <summary>The entries of the option <c>Ignore</c> that accept it. Default: the observation of a blind spot.</summary>
+    public IReadOnlyList<string> Subjects { get => field ?? (IsBlindSpot ? [Observation] : []); init; }
+
+    /// <summary>How a test closes another gap that may hide a bug, in whole sentences; null for a gap that fails no sweep.</summary>
+    public string? Advice { get; init; }
 
     /// <summary>How a test removes a blind spot.</summary>
     public string Remedy { get; init; } = UseInvariant;

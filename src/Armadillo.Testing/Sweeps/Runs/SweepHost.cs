@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Secrets;
+using Armadillo.Testing.Sweeps.Verdicts;
 using Armadillo.Testing.Time;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -35,8 +36,17 @@ internal sealed class SweepHost(
     /// <summary>Says how the fixture comes to observe its connections.</summary>
     public required string AdviceOnObserving { get; init; }
 
-    /// <summary>Whether messages say which options replay or accept a finding. The sweep of a suite has other means for that.</summary>
+    /// <summary>
+    /// Whether messages say which options replay or accept a finding, and whether a gap fails the sweep. The sweep of a suite has other
+    /// means for both.
+    /// </summary>
     public bool NamesOptions { get; init; } = true;
+
+    /// <summary>The option <c>Ignore</c>.</summary>
+    public IgnoreList Ignored { get; init; } = new([]);
+
+    /// <summary>The fixtures that take part because the actions were seen to write to them.</summary>
+    public IReadOnlyList<SweptFixture> AddedFixtures { get; init; } = [];
 
     /// <summary>Names the actions in a finding, as a route does; null when they have no name.</summary>
     public string? ActionName { get; init; }

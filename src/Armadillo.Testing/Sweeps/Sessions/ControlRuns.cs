@@ -188,8 +188,12 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         });
         if (repeated.Count > 0)
         {
-            session.Coverage.AddGap(
-                GapKind.UnfinishedRun, $"work that a failure seems to have left for the run after it: {string.Join("; ", repeated)}");
+            var text = $"work that a failure seems to have left for the run after it: {string.Join("; ", repeated)}";
+            session.Coverage.AddGap(new SweepGap(GapKind.UnfinishedRun, text)
+            {
+                Subjects = [.. repeated.Select(effect => $"late {effect}")],
+                Advice = $"Raise the option {nameof(SweepOptions.RecoveryTimeout)} above the delay of that work.",
+            });
         }
 
         return repeated.Count > 0;

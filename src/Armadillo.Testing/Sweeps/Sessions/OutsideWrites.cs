@@ -46,12 +46,19 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
 
             foreach (var instance in fixture.Topology.Instances.Where(instance => !activity.IsKitServer(instance)))
             {
+                if (WireClients.IsApplication(fixture.Topology, instance))
+                {
+                    // Its data is in the other servers.
+                    continue;
+                }
+
                 AddGap("any writes to", instance.Name, fixture);
             }
         }
     }
 
     /// <summary>Looks at the servers again, unless that has been done for this run.</summary>
+    /// <exception cref="MissingFixtureException">The actions have written to a fixture that can take part.</exception>
     public async Task EndRunAsync()
     {
         foreach (var server in _watched)
@@ -63,6 +70,12 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
             }
             else if (!after.SetEquals(server.Before))
             {
+                // A fixture that is only read must keep the data that the test has given it, so none is added before a write.
+                if (CanTakePart(server.Fixture) && !IsAccepted(server.Source.Name, server.Fixture))
+                {
+                    throw new MissingFixtureException(server.Fixture);
+                }
+
                 AddGap("the writes to", server.Source.Name, server.Fixture);
             }
         }
@@ -80,6 +93,10 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
         _watched.Clear();
     }
 
+    private static bool CanTakePart(SweptFixture fixture) => fixture.Topology.Parts is { ObservedLinks: not null, Use.IsShared: false };
+
+    private static string GetSubject(SweptFixture fixture) => $"writes to {fixture.FixtureName}";
+
     /// <returns>What changes with a write; null when the server cannot be read.</returns>
     private async Task<HashSet<ActivityMark>?> ReadAsync(WatchedProbe source)
     {
@@ -91,18 +108,25 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
     private void AddGap(string writes, string server, SweptFixture fixture)
     {
         _named.Add(fixture);
-        var observation = $"{writes} {server} of {fixture.FixtureName}, which is not reset, disturbed or compared";
-        var advice = $"add that fixture to the option {nameof(SweepOptions.OtherFixtures)}";
-        coverage.AddGap(new SweepGap(GapKind.Data, $"{observation}; {advice}")
+        var name = fixture.FixtureName;
+        var step = fixture.Topology.Parts.ObservedLinks is null ? $"Put [ObserveConnections] on {name}, and add" : "Add";
+        coverage.AddGap(new SweepGap(GapKind.Traffic, $"{writes} {server} of {name}, which is not reset, disturbed or compared")
         {
-            Observation = observation,
-            Subjects = [server],
-            Remedy = $"add {fixture.FixtureName} to {nameof(SweepOptions.OtherFixtures)}",
+            Subjects = [host.Ignored.Covers(server) ? server : GetSubject(fixture)],
+            Advice = $"{step} that fixture to the option {nameof(SweepOptions.OtherFixtures)}.",
         });
     }
+
+    private bool IsAccepted(string server, SweptFixture fixture) => host.Ignored.Covers(server) || host.Ignored.Covers(GetSubject(fixture));
 
     private sealed record WatchedServer(SweptFixture Fixture, WatchedProbe Source)
     {
         public HashSet<ActivityMark>? Before { get; set; }
     }
+}
+
+/// <summary>Ends a sweep, so that it can begin again with a further fixture.</summary>
+internal sealed class MissingFixtureException(SweptFixture fixture) : Exception($"The actions write to {fixture.FixtureName}.")
+{
+    public SweptFixture Fixture => fixture;
 }

@@ -20,6 +20,10 @@ internal sealed class SweepSession : IAsyncDisposable
     private readonly OutsideWrites _outsideWrites;
     private readonly bool _isKnownToBeQuiet;
     private readonly SilenceCheck? _silence;
+
+    /// <summary>The servers on which the actions have had an effect in the runs before this one.</summary>
+    private readonly HashSet<string> _writtenServers = [];
+
     private IDisposable? _visit;
     private int _consumerCount;
 
@@ -117,12 +121,9 @@ internal sealed class SweepSession : IAsyncDisposable
 
         var links = host.Servers.CreateLinkGroup();
         var session = new SweepSession(host, links, subject);
-        foreach (var server in host.Servers.Topologies.SelectMany(topology => topology.Instances).Where(LacksReset))
+        foreach (var server in session.ListServersWithoutReset())
         {
-            session.Coverage.AddGap(
-                GapKind.Leftovers,
-                $"the data of {host.Servers.GetName(server)}, which has no Reset callback, "
-                    + "so each run finds what the runs before have left");
+            session.Coverage.AddGap(DescribeLeftovers(server));
         }
 
         session._visit = subject.Application is { } application ? host.Servers.Introduce(application) : null;
@@ -140,6 +141,7 @@ internal sealed class SweepSession : IAsyncDisposable
     public async Task PrepareAsync()
     {
         _silence?.OnReset();
+        NoteWrittenServers();
         await _outsideWrites.EndRunAsync().ConfigureAwait(false);
         var resetTime = TimeProvider.System.GetUtcNow();
         await Host.PrepareAsync().ConfigureAwait(false);
@@ -272,6 +274,7 @@ internal sealed class SweepSession : IAsyncDisposable
     }
 
     /// <summary>Returns what a sweep that has passed has compared, and what it has not.</summary>
+    /// <exception cref="SweepException">A gap may hide a bug.</exception>
     public SweepSummary Summarize()
     {
         if (Housekeeping.Effects.Count > 0 && Actions.Count > 1)
@@ -280,22 +283,20 @@ internal sealed class SweepSession : IAsyncDisposable
                 GapKind.IrregularWork, $"what the idle system does too ({string.Join(", ", Housekeeping.Effects)})");
         }
 
-        return Verdict?.Summarize() ?? new SweepSummary();
+        var summary = Verdict?.Summarize() ?? new SweepSummary();
+        if (Host.NamesOptions)
+        {
+            NoteWrittenServers();
+            new SweepDoubts(Host, Verdict?.Allowed).ThrowIfAny([.. summary.Gaps, .. Coverage.Gaps, .. ListGapsOfResets()]);
+        }
+
+        return summary;
     }
 
     /// <summary>Appends the result of <see cref="Summarize"/> as text.</summary>
-    public void AppendVerdict(StringBuilder text, SweepSummary summary)
-    {
-        Verdict?.Summary.AppendTo(text, Verdict.Allowed!, summary);
-        if (summary.BlindSpots.Count > 0 && Host.NamesOptions)
-        {
-            text.Append("\nOnce the option ").Append(nameof(SweepOptions.Invariant)).Append(" checks a blind spot, name it in ")
-                .Append(nameof(SweepOptions.Ignore)).Append('.');
-        }
-    }
+    public void AppendVerdict(StringBuilder text, SweepSummary summary) => Verdict?.Summary.AppendTo(text, Verdict.Allowed!, summary);
 
     /// <summary>Completes a summary, and writes it to the output of the test.</summary>
-    /// <exception cref="SweepException">It has a blind spot, and the test allows none.</exception>
     public void Publish(SweepSummary summary, StringBuilder text)
     {
         summary.Text = Host.Mask(text.ToString().TrimStart());
@@ -308,11 +309,6 @@ internal sealed class SweepSession : IAsyncDisposable
         summary.Gaps = [.. summary.Gaps.Concat(Coverage.Gaps)
             .Select(gap => gap with { Text = Host.Mask(gap.Text), Observation = Host.Mask(gap.Observation) })];
         summary.RegularEffects = Controls?.ListRegularEffects() ?? [];
-        if (summary.BlindSpots.Count > 0 && Verdict is { FailsOnBlindSpots: true })
-        {
-            throw new SweepException($"The sweep has {BlindSpotList.Describe(summary.BlindSpots)}.\n\n{summary.Text}", []);
-        }
-
         Host.Write(summary.Text);
     }
 
@@ -324,7 +320,7 @@ internal sealed class SweepSession : IAsyncDisposable
 
     /// <summary>Notes the traffic that has no link. Pooled connections stay open, so a look after an action finds them.</summary>
     public void FindBypasses(IEnumerable<Instance> applications) =>
-        Bypasses.Find(Host.Servers, _links, applications).ForEach(bypass => Coverage.AddGap(GapKind.Traffic, bypass));
+        Bypasses.Find(Host.Servers, _links, applications).ForEach(Coverage.AddGap);
 
     public async ValueTask DisposeAsync()
     {
@@ -336,6 +332,40 @@ internal sealed class SweepSession : IAsyncDisposable
     }
 
     private static bool LacksReset(Instance server) => server.Plan.Spec.IsStartedByCallback && !CallbackBaseline.AppliesTo(server);
+
+    private static SweepGap DescribeLeftovers(string server) =>
+        new(GapKind.Leftovers, $"the data of {server}, which has no Reset callback, so each run finds what the runs before have left");
+
+    private IEnumerable<string> ListServersWithoutReset() =>
+        Host.Servers.Topologies.SelectMany(topology => topology.Instances).Where(LacksReset).Select(Host.Servers.GetName);
+
+    private void NoteWrittenServers() => _writtenServers.UnionWith(
+        from logged in ListRequests()
+        where logged is { HasEffect: true, WasDuringCheck: false, Request.Route: RequestRoute.Store or RequestRoute.Stub }
+        select logged.Request.Pattern.Server);
+
+    /// <summary>Returns where a missing reset, or one that the test has not asked for, may have changed what the actions do.</summary>
+    private IEnumerable<SweepGap> ListGapsOfResets()
+    {
+        foreach (var server in ListServersWithoutReset().Where(_writtenServers.Contains))
+        {
+            yield return DescribeLeftovers(server) with
+            {
+                Advice = "Give its spec a Reset. If it remembers nothing, or Arrange clears it, write Reset = _ => Task.CompletedTask.",
+            };
+        }
+
+        foreach (var (topology, name) in Host.AddedFixtures)
+        {
+            if (!topology.Instances.Select(Host.Servers.GetName).Any(_writtenServers.Contains))
+            {
+                yield return new SweepGap(GapKind.Traffic, $"the writes to {name}, which ended once the sweep reset that fixture")
+                {
+                    Advice = $"Create its data in Arrange, or add it to the option {nameof(SweepOptions.OtherFixtures)}.",
+                };
+            }
+        }
+    }
 
     private void SetChecking(bool isRunning)
     {
@@ -376,6 +406,7 @@ internal sealed class SweepSession : IAsyncDisposable
             Coverage.AddGap(new SweepGap(GapKind.UnfinishedRun, $"what happened after a wait had ended ({Host.Step}): {e.Message}")
             {
                 Observation = "the end of a run, because the application kept working in the background",
+                Advice = "Stop the work that keeps the system busy. If that work is only slow, raise the setting Tests:IdleTimeout.",
             });
             return true;
         }

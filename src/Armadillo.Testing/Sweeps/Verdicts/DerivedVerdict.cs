@@ -46,8 +46,6 @@ internal sealed class DerivedVerdict
     /// <summary>The records that the system has changed in runs without any action.</summary>
     public IReadOnlyList<ResultRow> IdleRows => _idleRows;
 
-    public bool FailsOnBlindSpots => _rules.FailOnBlindSpots;
-
     /// <summary>Whether the run has written a table that was not read before it. It must be repeated.</summary>
     public bool HasMissedData => Reader.HasMissedData;
 

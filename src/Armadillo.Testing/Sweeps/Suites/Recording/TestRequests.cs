@@ -61,7 +61,8 @@ internal sealed class TestRequests(
             if (!isWatched)
             {
                 await FinishAsync(recorder).ConfigureAwait(false);
-                LeaveOut(await passAsync().ConfigureAwait(false), "it was sent by a sweep of the test itself", onlyIfUnsafe: true);
+                var swept = await passAsync().ConfigureAwait(false);
+                LeaveOut(swept, "it was sent by a sweep of the test itself", onlyIfUnsafe: true, hasWritten: false);
                 return;
             }
 
@@ -203,7 +204,7 @@ internal sealed class TestRequests(
         }
         else if (wasCutOff)
         {
-            LeaveOut(captured, captured.Obstacle ?? "it was still running when its test went on", onlyIfUnsafe: false);
+            LeaveOut(captured, captured.Obstacle ?? "it was still running when its test went on", onlyIfUnsafe: false, original.HasEffect);
         }
         else if (!original.HasEffect && (captured.Route is null || !(mayWrite || mayRace || original.NeedsSweep)))
         {
@@ -271,6 +272,6 @@ internal sealed class TestRequests(
         }
     }
 
-    private void LeaveOut(CapturedRequest request, string reason, bool onlyIfUnsafe) =>
-        UnwatchedRequests.Add(ledger, request, reason, test, onlyIfUnsafe);
+    private void LeaveOut(CapturedRequest request, string reason, bool onlyIfUnsafe, bool? hasWritten = null) =>
+        UnwatchedRequests.Add(ledger, request, reason, test, onlyIfUnsafe, hasWritten);
 }

@@ -40,7 +40,9 @@ internal static class UnwatchedRequests
     /// <param name="reason">Why it was not watched.</param>
     /// <param name="test">Its test; null for none.</param>
     /// <param name="onlyIfUnsafe">Whether a method such as <c>GET</c> is trusted not to write.</param>
-    public static void Add(SuiteLedger ledger, CapturedRequest request, string reason, TestIdentity? test, bool onlyIfUnsafe)
+    /// <param name="hasWritten">Whether it has written. Default: if its method and its status say so.</param>
+    public static void Add(
+        SuiteLedger ledger, CapturedRequest request, string reason, TestIdentity? test, bool onlyIfUnsafe, bool? hasWritten = null)
     {
         var route = LiveRequest.NameRoute(request);
         if (!ledger.Includes(route))
@@ -53,7 +55,8 @@ internal static class UnwatchedRequests
         }
         else
         {
-            ledger.AddLeftOut(route, new SweepGap(GapKind.Request, reason), test);
+            var seemsToWrite = !LiveRequest.HasSafeMethod(request) && request.Status < 400;
+            ledger.AddLeftOut(route, new SweepGap(GapKind.Request, reason), test, hasWritten ?? seemsToWrite);
         }
     }
 }

@@ -38,6 +38,7 @@ internal sealed class AcceptedFindings
 
         var entries = Read(path);
         var problems = entries.Index().Where(entry => entry.Item.Sweep is not (SweepKinds.Races or SweepKinds.LostResponses))
+            .Where(entry => !entry.Item.IsForUnsweptRoute)
             .Select(entry => $"Entry {entry.Index + 1} of {path} has the sweep '{entry.Item.Sweep}'; "
                 + $"it must be {SweepKinds.Races} or {SweepKinds.LostResponses}.")
             .ToList();

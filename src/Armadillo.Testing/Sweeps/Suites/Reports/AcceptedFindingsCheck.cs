@@ -127,6 +127,12 @@ internal sealed class AcceptedFindingsCheck(SuiteLedger ledger, List<RouteRow> r
             return false;
         }
 
+        if (entry.IsForUnsweptRoute)
+        {
+            var named = rows.FindAll(row => route.Names(row.Name));
+            return named.Count > 0 && named.TrueForAll(row => row.Verdict != RouteVerdict.NotSwept);
+        }
+
         var sweeps = rows.Where(row => row.RequiredSweeps.Contains(entry.Sweep) && route.Names(row.Name)).SelectMany(row => row.Sweeps)
             .Where(sweep => sweep.Sweep == entry.Sweep || sweep.Sweep.Length == 0).ToList();
         return sweeps.Count > 0 && sweeps.TrueForAll(sweep => sweep is { HasPassed: true, Gaps.Count: 0 });

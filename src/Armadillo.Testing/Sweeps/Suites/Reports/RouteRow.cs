@@ -28,6 +28,10 @@ internal sealed record RouteRow(string Name, IReadOnlyList<RouteSweep> Sweeps, I
 
     public bool HasFinding => Sweeps[0].IsFinding;
 
+    /// <summary>Whether a test has written through the route, and no sweep of it has come to a result.</summary>
+    public bool IsUnsweptWriter =>
+        Verdict == RouteVerdict.NotSwept && Sweeps.Any(sweep => sweep is { HasWritten: true, Routes.Count: 1, Test: not null });
+
     public bool IsUncalled => Sweeps is [{ Gaps: [{ Kind: GapKind.Endpoint, Text: Uncalled }] }];
 
     /// <summary>Names each kind of sweep that has found something once, with the kinds of bug.</summary>
@@ -47,7 +51,8 @@ internal sealed record RouteRow(string Name, IReadOnlyList<RouteSweep> Sweeps, I
                 .ToLookup(entry => entry.Sweep is { Verdict: RouteVerdict.NotSwept, Sweep.Length: > 0 });
             var refusals = gaps[true].GroupBy(entry => entry.Gap.Observation, entry => entry.Sweep.Sweep, DescribeRefusal);
             var others = gaps[false].ToLookup(
-                entry => entry.Gap.Kind is GapKind.Endpoint or GapKind.Request or GapKind.Copy, entry => entry.Gap.Observation);
+                entry => entry.Gap.Kind is GapKind.Endpoint or GapKind.Request or GapKind.TimeLimit or GapKind.Copy,
+                entry => entry.Gap.Observation);
             return Chain(Join(refusals.Concat(others[true])), Introduce("not covered", others[false]));
         }
     }

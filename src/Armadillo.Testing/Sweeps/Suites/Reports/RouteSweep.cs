@@ -77,6 +77,9 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
     /// <summary>What a sweep that has passed has covered.</summary>
     public SweepSummary? Summary { get; init; }
 
+    /// <summary>Whether it has left out a request that has written, and no limit of the user is the reason.</summary>
+    public bool HasWritten { get; init; }
+
     /// <summary>Whether one of its copies got the status 429.</summary>
     public bool WasThrottled { get; init; }
 

@@ -31,7 +31,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     private readonly List<RouteSweep> _sweeps = [];
 
     /// <summary>What was left out, once for each route and reason.</summary>
-    private readonly Dictionary<(string Name, string Sweep, string Reason), RouteSweep> _omissions = [];
+    private readonly Dictionary<(string Name, string Sweep, string Reason, bool HasWritten), RouteSweep> _omissions = [];
 
     /// <summary>The most telling kind of call for each route that was called without a write.</summary>
     private readonly Dictionary<string, Call> _calls = [];
@@ -126,7 +126,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     public void AddWithoutServer(string? route) => AddCall(route, Call.WithoutServer);
 
     /// <summary>Adds a request that may have written, and that no sweep stands for.</summary>
-    public void AddLeftOut(string route, SweepGap gap, TestIdentity? test)
+    public void AddLeftOut(string route, SweepGap gap, TestIdentity? test, bool hasWritten = false)
     {
         if (!Shard.Owns(route))
         {
@@ -135,7 +135,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
         }
 
         Count(counts => counts with { LeftOut = counts.LeftOut + 1 });
-        Add(RouteSweep.LeftOut([route], gap) with { Test = test });
+        Add(RouteSweep.LeftOut([route], gap) with { Test = test, HasWritten = hasWritten && gap.Kind != GapKind.TimeLimit });
     }
 
     public void Add(RouteSweep sweep)
@@ -148,7 +148,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
                 return;
             }
 
-            var key = (sweep.Name, sweep.Sweep, sweep.Gaps[0].Observation);
+            var key = (sweep.Name, sweep.Sweep, sweep.Gaps[0].Observation, sweep.HasWritten);
             if (!_omissions.TryGetValue(key, out var known) || string.CompareOrdinal(sweep.TestName, known.TestName) < 0)
             {
                 _omissions[key] = sweep;

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Text;
 using Armadillo.Testing.Bundles;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ContinuousIntegration;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Native;
 using Microsoft.Extensions.Options;
 
@@ -53,14 +55,13 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
     /// <param name="sweeps">The results of the last sweep, which the ledger has already.</param>
     public async Task SaveAsync(IEnumerable<RouteSweep> sweeps)
     {
-        if (options.SweepWriteEntries)
-        {
-            Writer ??= new EntryWriter(Accepted.FilePath);
-            await Writer.AddAsync(sweeps.SelectMany(sweep => sweep.Findings)).ConfigureAwait(false);
-        }
-
+        await WriteEntriesAsync(sweeps.SelectMany(sweep => sweep.Findings)).ConfigureAwait(false);
         Save(CreateReport(Accepted, isPartial: true));
     }
+
+    /// <summary>Writes the entries for the routes that were not swept. Until the last test has ended, another may sweep them.</summary>
+    public Task SaveUnsweptRoutesAsync() =>
+        WriteEntriesAsync(ledger.ListRows().Where(row => row.IsUnsweptWriter).Select(row => AcceptedFinding.ForUnsweptRoute(row.Name)));
 
     /// <param name="appendSummary">Gets the report as Markdown, for a CI service.</param>
     /// <returns>Why the run fails; null when it does not, or when a finding has failed its test already.</returns>
@@ -85,7 +86,23 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
             return HostPlatform.IsLinux || ConsoleLine.HasUsedPipe ? $"{SuiteText.Summarize(report)} Report: {path}" : text;
         }
 
-        return !report.Failures.Any() && report.Entries.ListProblems() is [_, ..] problems ? string.Join('\n', problems) : null;
+        if (report.Failures.Any())
+        {
+            return null;
+        }
+
+        return report.Entries.ListProblems() is [_, ..] problems
+            ? string.Join('\n', problems)
+            : Doubt.Judge(report.UnsweptRoutes, doubts => new SweepException(doubts, []))?.Message;
+    }
+
+    private async Task WriteEntriesAsync(IEnumerable<AcceptedFinding> findings)
+    {
+        if (options.SweepWriteEntries)
+        {
+            Writer ??= new EntryWriter(Accepted.FilePath);
+            await Writer.AddAsync(findings).ConfigureAwait(false);
+        }
     }
 
     private SuiteReport CreateReport(AcceptedFindings accepted, bool isPartial) => new(ledger, accepted, isPartial)

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Callbacks;
+
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>What the sweeps of a run have shown, when it has ended or so far.</summary>
@@ -45,6 +47,10 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
     /// <summary>How many routes have a finding, alone or in a pair.</summary>
     public int AffectedCount => CountRoutes(sweep => sweep.IsFinding);
 
+    /// <summary>A doubt for each route that a test has written through, that was not swept, and that no entry accepts.</summary>
+    /// <remarks>It is computed at once, because <see cref="Entries"/> must know which entries it has used.</remarks>
+    public List<Doubt> UnsweptRoutes { get; } = isPartial ? [] : ListUnsweptRoutes(ledger, accepted);
+
     public AcceptedFindingsCheck Entries => field ??= new AcceptedFindingsCheck(ledger, Rows, accepted);
 
     public string Describe(FindingGroup finding) => FindingText.Describe(finding, accepted, Writer);
@@ -54,7 +60,7 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
     /// <summary>Returns the paragraphs about the file of accepted findings, and about what is ignored.</summary>
     public List<string> ListEntryRemarks()
     {
-        var remarks = new List<string>();
+        var remarks = UnsweptRoutes.ConvertAll(doubt => $"{doubt}");
         if (Writer is { AddedCount: > 0 })
         {
             var entries = Writer.AddedCount == 1 ? "1 entry" : $"{Writer.AddedCount} entries";
@@ -79,6 +85,17 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
 
         return isPartial ? remarks : [.. remarks, .. Entries.ListRemarks()];
     }
+
+    private static List<Doubt> ListUnsweptRoutes(SuiteLedger ledger, AcceptedFindings accepted) =>
+    [
+        .. from row in ledger.ListRows(listsUnreached: false)
+        let finding = AcceptedFinding.ForUnsweptRoute(row.Name)
+        where row.IsUnsweptWriter && accepted.Use(finding) is null
+        select new Doubt(
+            $"A test has written through {row.Name}, but the route was not swept: {row.Gaps}.",
+            $"Remove that cause, or put this entry with a reason into {accepted.FilePath}:\n  "
+                + AcceptedFindings.Format(finding.ToEntry())),
+    ];
 
     private int CountRoutes(Func<RouteSweep, bool> counts) =>
         Rows.SelectMany(row => row.Sweeps).Where(counts).SelectMany(sweep => sweep.Routes).Distinct().Count();

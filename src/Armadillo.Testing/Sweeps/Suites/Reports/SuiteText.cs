@@ -7,8 +7,8 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <summary>Writes the report of a suite's sweep for the console, and as Markdown.</summary>
 internal static class SuiteText
 {
-    private const string Limits = "The tests' own results do not count in this run, because the copies of their requests reach their "
-        + "mocks. Calls to mocks that return a value are not compared, and two requests race only if one test sends both.";
+    private const string Limits =
+        "Calls to mocks that return a value are not compared, and two requests race only if one test sends both.";
 
     /// <summary>Explains the words of the rows to a reader who does not know the manual.</summary>
     public const string Legend = "The sweep sends copies of the tests' requests. In a race, two of them run at once, in many orders of "

@@ -17,7 +17,8 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         $"This is a warning, and does not fail the run, because {nameof(ArmadilloOptions.SweepCallerRepeats)} is set.";
 
     /// <summary>A suite has many routes, and orders with one preemption find most races.</summary>
-    private static readonly RaceOptions _raceOptions = new() { MaxPreemptions = 1, FreeRuns = 5 };
+    private static readonly RaceOptions _raceOptions =
+        new() { MaxPreemptions = 1, MaxOrders = 200, TimeBudget = TimeSpan.FromMinutes(2), FreeRuns = 5 };
 
     private readonly HashSet<AcceptedFinding> _used = [];
     private volatile bool _wasThrottled;
@@ -59,7 +60,8 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         }
         catch (SweepException e)
         {
-            return [RouteSweep.LeftOut(sweep.Routes, new SweepGap(GapKind.Request, host.Mask(e.Observation))) with { Sweep = kind }];
+            var gap = new SweepGap(GapKind.Request, host.Mask(e.Observation));
+            return [RouteSweep.LeftOut(sweep.Routes, gap) with { Sweep = kind, HasWritten = !rules.WritesOnlyIgnoredData }];
         }
 
         var gaps = collected.Gaps.ConvertAll(gap => new SweepGap(gap.Kind, host.Mask(gap.Observation)));

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Callbacks;
 
@@ -10,6 +12,11 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="runner">Replays the requests.</param>
 internal sealed class TestRequestSweeper(string id, TestRequests requests, TestSelection selection, RequestRunner runner)
 {
+    private readonly long _startTimestamp = Stopwatch.GetTimestamp();
+
+    /// <summary>The fakes of the applications to which the test has sent a request.</summary>
+    private readonly ConcurrentDictionary<ApplicationFakes, bool> _fakes = [];
+
     public string Id => id;
 
     public TestRequests Requests => requests;
@@ -18,6 +25,12 @@ internal sealed class TestRequestSweeper(string id, TestRequests requests, TestS
 
     /// <summary>Whether a sweep is running. A call from one application to another then belongs to a replay, not to the test.</summary>
     public bool IsSweeping { get; private set; }
+
+    /// <summary>The interface of a fake that both a replay and the application of this test have called; null for none.</summary>
+    public string? ReplayedFake =>
+        _fakes.Keys.Select(fakes => fakes.LastReplayedUse).FirstOrDefault(use => use?.Timestamp > _startTimestamp)?.Service;
+
+    public void AddFakes(ApplicationFakes fakes) => _fakes[fakes] = true;
 
     /// <summary>Sweeps requests, and adds the GraphQL mutations that no test has sent to the report.</summary>
     /// <param name="pending">The recorded requests that have not been swept yet.</param>

@@ -90,7 +90,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             }
             else
             {
-                Ledger.AddLeftOut(request.Route, HideSecrets(new SweepGap(GapKind.Request, reason)), test);
+                Ledger.AddLeftOut(request.Route, HideSecrets(new SweepGap(GapKind.Request, reason)), test, request.Original.HasEffect);
             }
         }
     }
@@ -193,7 +193,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
                 .ConfigureAwait(false);
             if (examined.Gap is { } gap)
             {
-                Ledger.AddLeftOut(request.Route, HideSecrets(gap), test);
+                Ledger.AddLeftOut(request.Route, HideSecrets(gap), test, request.Original.HasEffect);
             }
             else if (hasWork)
             {
@@ -206,7 +206,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         }
         catch (Exception e)
         {
-            Ledger.AddLeftOut(request.Route, HideSecrets(NoteFailure(e)), test);
+            Ledger.AddLeftOut(request.Route, HideSecrets(NoteFailure(e)), test, request.Original.HasEffect);
         }
     }
 
@@ -310,7 +310,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         var kind = $"{isOptional} {pair.Kind}";
         if (runner.TimeLeft is { } left && !selection.HasSwept(kind) && left < selection.TimeForOtherRoutes)
         {
-            return isOptional ? [] : [new SweepGap(GapKind.Request, TimeWasKept)];
+            return isOptional ? [] : [new SweepGap(GapKind.TimeLimit, TimeWasKept)];
         }
 
         await selection
@@ -360,7 +360,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             return new SweepGap(GapKind.Request, SilentCopyException.Reason);
         }
 
-        return runner.IsOutOfTime ? new SweepGap(GapKind.Request, "SweepTimeLimit had passed") : null;
+        return runner.IsOutOfTime ? new SweepGap(GapKind.TimeLimit, "SweepTimeLimit had passed") : null;
     }
 
     private SweepGap NoteFailure(Exception failure)

@@ -27,10 +27,20 @@ internal sealed record Blindness(string Reason, string Remedy)
 /// <summary>A field or header that is not compared.</summary>
 /// <param name="Subject">For example <c>wallets.cents</c>.</param>
 /// <param name="Blindness">Why.</param>
-internal sealed record BlindField(string Subject, Blindness Blindness)
+internal sealed partial record BlindField(string Subject, Blindness Blindness)
 {
+    /// <summary>Whether it is a credential or a measured time, or a part of the responses that comes and goes, as a cookie does.</summary>
+    public bool IsHarmless => (Blindness != Blindness.UnknownChange && GeneratedName().IsMatch(Subject))
+        || (Blindness == Blindness.Omitted && Subject.StartsWith($"{ResponseRows.TableName}.", StringComparison.Ordinal));
+
     /// <summary>What all controls must have in common for the field to count; empty when its reason is enough.</summary>
     public string Evidence { get; init; } = "";
+
+    [GeneratedRegex(
+        @"(password|hash|digest|salt|token|stamp|secret|nonce|signature|etag|cookie"
+            + @"|(duration|elapsed|latency|took)(_?ms|_?milliseconds)?)\z",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex GeneratedName();
 }
 
 /// <summary>

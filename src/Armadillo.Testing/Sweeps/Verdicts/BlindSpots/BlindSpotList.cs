@@ -8,6 +8,7 @@ internal sealed class BlindSpotList
     private const int MaxNamed = 6;
 
     private readonly HashSet<RowlessEffect> _effects = [];
+    private readonly HashSet<RowlessEffect> _unreadCalls = [];
     private readonly SortedSet<string> _serviceCalls = new(StringComparer.Ordinal);
 
     /// <summary>Returns the blind spots among some gaps, except those that the test has acknowledged with <c>Ignore</c>.</summary>
@@ -42,7 +43,7 @@ internal sealed class BlindSpotList
             }
             else if (logged is { Request.Route: RequestRoute.Stub, HasArrived: true, Content: null })
             {
-                _effects.Add(new RowlessEffect(logged.Request.Pattern.Name, logged.Request.Pattern.Server));
+                _unreadCalls.Add(new RowlessEffect(logged.Request.Pattern.Name, logged.Request.Pattern.Server));
             }
         }
     }
@@ -50,12 +51,13 @@ internal sealed class BlindSpotList
     /// <summary>Returns what is not compared. A call between two applications is no blind spot, because its effects are compared.</summary>
     public IEnumerable<SweepGap> List(AllowedResults allowed)
     {
-        foreach (var (subject, blindness) in BlindFields.Find(allowed))
+        foreach (var field in BlindFields.Find(allowed))
         {
-            yield return new SweepGap(GapKind.Data, $"{subject}, which {blindness.Reason}")
+            yield return new SweepGap(GapKind.Data, $"{field.Subject}, which {field.Blindness.Reason}")
             {
-                Subjects = [subject],
-                Remedy = blindness.Remedy,
+                Subjects = [field.Subject],
+                Remedy = field.Blindness.Remedy,
+                IsHarmless = field.IsHarmless,
             };
         }
 
@@ -67,6 +69,7 @@ internal sealed class BlindSpotList
             {
                 Table = row.Table.Name,
                 Subjects = [row.Subject],
+                IsHarmless = !IsInEveryRun(allowed, run => run.Rows.Any(own => own.Row.Source == row.Source && allowed.IsOccasional(own))),
             };
         }
 
@@ -75,12 +78,21 @@ internal sealed class BlindSpotList
             // The text names no field, because a field may contain such a number by chance.
             var tables = string.Join(" and ", references.Select(reference => reference.Table).Distinct().Order(StringComparer.Ordinal));
             var text = $"whether the ids of new rows in {tables} are copied correctly to responses and to columns without a foreign key";
-            yield return new SweepGap(GapKind.Data, text) { Subjects = [.. references.Select(reference => reference.Field).Distinct()] };
+            yield return new SweepGap(GapKind.Data, text)
+            {
+                Subjects = [.. references.Select(reference => reference.Field).Distinct()],
+                IsHarmless = true,
+            };
         }
 
-        foreach (var (name, server) in _effects.OrderBy(effect => effect.Name, StringComparer.Ordinal))
+        foreach (var effect in _effects.Union(_unreadCalls).OrderBy(effect => effect.Name, StringComparer.Ordinal))
         {
-            yield return new SweepGap(GapKind.Data, $"{name} to {server}") { Subjects = [name] };
+            var isRegular = _unreadCalls.Contains(effect) || IsInEveryRun(allowed, run => run.Result.EffectsWithoutRows.Contains(effect));
+            yield return new SweepGap(GapKind.Data, $"{effect.Name} to {effect.Server}")
+            {
+                Subjects = [effect.Name],
+                IsHarmless = !isRegular,
+            };
         }
 
         foreach (var call in _serviceCalls)
@@ -88,4 +100,9 @@ internal sealed class BlindSpotList
             yield return new SweepGap(GapKind.Traffic, call);
         }
     }
+
+    /// <summary>What all controls of an order have is the work of the actions, and not that of a first use or of a timer.</summary>
+    private static bool IsInEveryRun(AllowedResults allowed, Func<MaskedResult, bool> hasIt) => allowed.MaskedControls
+        .Where(entry => !entry.Control.HasRestart).GroupBy(entry => entry.Control.Order, entry => entry.Masked)
+        .Any(runs => runs.Count() > 1 && runs.All(hasIt));
 }

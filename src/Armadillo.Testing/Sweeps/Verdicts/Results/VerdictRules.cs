@@ -8,7 +8,7 @@ internal sealed record VerdictRules
     /// <summary>The tables, rows and fields that are not compared.</summary>
     public IReadOnlyList<string> Ignore { get; init; } = [];
 
-    /// <summary>Takes the place of <see cref="Ignore"/> where several sweeps note together which patterns have matched.</summary>
+    /// <summary>Takes the place of <see cref="Ignore"/> where others note too which patterns have matched.</summary>
     public IgnoreList? SharedIgnore { get; init; }
 
     /// <summary>Whether the actions are known to write only ignored data, so that their responses are enough for a verdict.</summary>
@@ -25,9 +25,6 @@ internal sealed record VerdictRules
 
     /// <summary>Further headers that are idempotency keys.</summary>
     public IReadOnlyList<string> IdempotencyHeaders { get; init; } = [];
-
-    /// <summary>Whether a blind spot fails the sweep.</summary>
-    public bool FailOnBlindSpots { get; init; }
 
     /// <summary>Whether a failed action is repeated.</summary>
     public bool CallerRepeats { get; init; }

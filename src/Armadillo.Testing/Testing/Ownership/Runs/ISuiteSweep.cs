@@ -10,11 +10,14 @@ internal interface ISuiteSweep
     /// <exception cref="ConfigurationException">The file of accepted findings cannot be used.</exception>
     void BeginTest(TestScope scope, TestIdentity test);
 
+    /// <summary>Returns why a running test may fail because of the replays so far; null when they cannot be the cause.</summary>
+    string? FindReasonToIgnoreFailure(TestScope scope);
+
     /// <summary>Sweeps the requests of a test, before its servers are reset.</summary>
     Task EndTestAsync(TestScope scope, bool hasFailed, Problems problems);
 
     /// <summary>Publishes the report.</summary>
-    void EndRun(Problems problems);
+    Task EndRunAsync(Problems problems);
 }
 
 /// <summary>Names the implementation of <see cref="ISuiteSweep"/>, which is in a layer above the runs.</summary>

@@ -105,7 +105,7 @@ public sealed class TurnTests(Ledger system)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var server = new StartedServer("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
+        var server = new StartedServer("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port) { Reset = _ => Task.CompletedTask };
         await using var module = await StartAsync(new CallbackServerSpec("sink", _ => Task.FromResult(server)));
         using var client = new TcpClient();
         await client.ConnectAsync(IPEndPoint.Parse(module["sink"].Address));

@@ -23,9 +23,7 @@ internal sealed class SweepDoubts(SweepHost host, AllowedResults? allowed)
     private bool MayHideBug(SweepGap gap) =>
         gap.Advice is not null || (gap is { IsBlindSpot: true, IsHarmless: false } && host.Invariant is null);
 
-    /// <summary>The records of job libraries are not compared even where the sweep can read them.</summary>
-    private IEnumerable<string> ListUnaccepted(SweepGap gap) =>
-        gap.Subjects.Where(subject => !host.Ignored.Covers(subject) && !JobTables.Contains(subject));
+    private IEnumerable<string> ListUnaccepted(SweepGap gap) => gap.Subjects.Where(subject => !host.Ignored.Covers(subject));
 
     /// <returns>Empty if the line would not make the sweep pass, because it refuses actions that change nothing else.</returns>
     private string OfferIgnore(List<SweepGap> gaps)

@@ -15,8 +15,6 @@ internal static class JobTables
         ("BullMQ", new(["bull"])),
     ];
 
-    public static bool Contains(string table) => _libraries.Any(library => library.Names.Contains(table));
-
     /// <returns>Null for a row of the application.</returns>
     public static string? FindLibrary(ResultRow row)
     {

@@ -101,6 +101,7 @@ public sealed class Bookings() : ForegroundSystem(
         CREATE TABLE history (tag_id int REFERENCES tags);
         CREATE FUNCTION remember() RETURNS trigger AS 'BEGIN INSERT INTO history VALUES (NEW.id); RETURN NEW; END' LANGUAGE plpgsql;
         CREATE TRIGGER remember AFTER INSERT ON tags FOR EACH ROW EXECUTE FUNCTION remember();
+        CREATE PROCEDURE beat() LANGUAGE sql AS 'UPDATE heartbeats SET at = now()';
         """;
 }
 

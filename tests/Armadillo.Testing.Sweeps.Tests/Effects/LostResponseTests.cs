@@ -92,23 +92,6 @@ public sealed class SweepLimitTests(Stores stores, RedisServer cache)
     }
 
     [Fact]
-    public async Task A_default_limit_that_leaves_out_orders_with_one_preemption_fails_the_sweep()
-    {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
-            [CountAsync, CountAsync, CountAsync, CountAsync, CountAsync],
-            (IReadOnlyList<RaceOutcome<string?>> _, CancellationToken _) => Task.CompletedTask,
-            new RaceOptions { MaxPreemptions = 1, FreeRuns = 0 }));
-
-        Assert.EndsWith("or MaxOrders = 500 to accept that.", failure.Message, StringComparison.Ordinal);
-
-        async Task<string?> CountAsync(CancellationToken token)
-        {
-            await cache.ExecuteAsync("INCR", "visits");
-            return await cache.ExecuteAsync("INCR", "visits");
-        }
-    }
-
-    [Fact]
     public async Task A_fixture_that_does_not_observe_its_connections_is_told_the_missing_line()
     {
         await using var plain = new RedisFixture();

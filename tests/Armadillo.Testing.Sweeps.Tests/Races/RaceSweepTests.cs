@@ -172,6 +172,24 @@ public sealed class RaceSweepTests(Bookings system, TestDatabase database)
     }
 
     [Fact]
+    [Slow]
+    public async Task A_default_limit_that_leaves_out_orders_with_one_preemption_fails_the_sweep()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
+            [AddAsync, AddAsync, AddAsync, AddAsync, AddAsync],
+            (IReadOnlyList<RaceOutcome<int>> _, CancellationToken _) => Task.CompletedTask,
+            new RaceOptions { MaxPreemptions = 1, FreeRuns = 0 }));
+
+        Assert.EndsWith("or MaxOrders = 500 to accept that.", failure.Message, StringComparison.Ordinal);
+
+        async Task<int> AddAsync(CancellationToken token)
+        {
+            await database.ExecuteAsync(Add(1, 10), cancellationToken: token);
+            return await ReadBalanceAsync(token);
+        }
+    }
+
+    [Fact]
     public async Task All_invalid_options_are_named_at_once()
     {
         var failure = await Assert.ThrowsAsync<ArgumentException>(

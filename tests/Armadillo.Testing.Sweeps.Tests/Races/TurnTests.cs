@@ -101,6 +101,22 @@ public sealed class TurnTests(Ledger system)
     }
 
     [Fact]
+    public async Task Writes_to_a_server_without_a_reset_fail_the_sweep()
+    {
+        var server = new StartedServer("127.0.0.1", system["db"].Endpoint!.Port)
+        {
+            Values = new Dictionary<string, string> { ["connectionString"] = DirectConnectionString },
+        };
+        await using var module = await StartAsync(new CallbackServerSpec("db", _ => Task.FromResult(server)));
+        await using var source = NpgsqlDataSource.Create(module["db"].Access["connectionString"]);
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => module.SweepRacesAsync(
+            _ => DepositAsync(source, ""), _ => Task.CompletedTask, _options with { Only = "A first", FreeRuns = 0 }));
+
+        Assert.Matches("the data of db, which has no Reset callback.*Reset = _ => Task.CompletedTask", failure.Message);
+    }
+
+    [Fact]
     public async Task A_server_that_does_not_respond_gets_free_runs_and_the_summary_says_so()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

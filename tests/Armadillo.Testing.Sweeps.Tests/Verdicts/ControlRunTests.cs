@@ -237,8 +237,10 @@ public sealed class ControlRunTests(Bookings system, TestDatabase database)
         Assert.StartsWith("The sweep needs an invariant", failure.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_written_table_that_the_reset_leaves_alone_fails_the_sweep_until_Ignore_names_it()
+    [Theory]
+    [InlineData("UPDATE heartbeats SET at = now()")]
+    [InlineData("CALL beat()")]
+    public async Task A_written_table_that_the_reset_leaves_alone_fails_the_sweep_until_Ignore_names_it(string write)
     {
         var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(OrderAsync, _races));
         var result = await system.SweepRacesAsync(OrderAsync, _races with { Ignore = ["heartbeats"] });
@@ -247,7 +249,7 @@ public sealed class ControlRunTests(Bookings system, TestDatabase database)
         Assert.Contains("the data of heartbeats on db, which ExcludeFromReset names", result.Summary.NotCovered);
 
         Task OrderAsync(CancellationToken token) =>
-            database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; UPDATE heartbeats SET at = now()", cancellationToken: token);
+            database.ExecuteAsync($"INSERT INTO orders DEFAULT VALUES; {write}", cancellationToken: token);
     }
 }
 

@@ -53,7 +53,7 @@ internal sealed record SweepGap(GapKind Kind, string Text)
     /// <summary>Whether a bug in what the actions do could hide in it.</summary>
     public bool IsBlindSpot => Kind == GapKind.Data || Table is not null;
 
-    /// <summary>Whether a blind spot is a credential, a copied id, or something that only some runs have. It fails no sweep.</summary>
+    /// <summary>Whether a blind spot fails no sweep, because it is a credential or an id, or may not be the actions' work.</summary>
     public bool IsHarmless { get; init; }
 
     /// <summary>The entries of the option <c>Ignore</c> that accept it. Default: the observation of a blind spot.</summary>

@@ -20,22 +20,25 @@ internal sealed class StoredCode
     /// <summary>Returns the effects without rows of all code that an entry leads to.</summary>
     /// <param name="first">A call or a write of a request.</param>
     /// <param name="listCascades">Returns the writes that foreign keys add to one.</param>
-    public SortedSet<string> ListEffects(SqlEntry first, Func<SqlEntry, IEnumerable<SqlEntry>> listCascades)
+    public SortedSet<string> ListEffects(SqlEntry first, Func<SqlEntry, IEnumerable<SqlEntry>> listCascades) =>
+        new(ListReached(first, listCascades).SelectMany(ListBodies).SelectMany(body => body.Effects), StringComparer.Ordinal);
+
+    /// <summary>Returns an entry with all calls and writes that it leads to.</summary>
+    /// <param name="first">A call or a write of a request.</param>
+    /// <param name="listCascades">Returns the writes that foreign keys add to one.</param>
+    public HashSet<SqlEntry> ListReached(SqlEntry first, Func<SqlEntry, IEnumerable<SqlEntry>> listCascades)
     {
-        var effects = new SortedSet<string>(StringComparer.Ordinal);
         HashSet<SqlEntry> seen = [first];
         var pending = new Queue<SqlEntry>(seen);
         while (pending.TryDequeue(out var entry))
         {
-            var bodies = _bodies.GetValueOrDefault(entry, []).ConvertAll(body => body.Value);
-            effects.UnionWith(bodies.SelectMany(body => body.Effects));
-            foreach (var next in bodies.SelectMany(body => body.Entries).Concat(listCascades(entry)).Where(seen.Add))
+            foreach (var next in ListBodies(entry).SelectMany(body => body.Entries).Concat(listCascades(entry)).Where(seen.Add))
             {
                 pending.Enqueue(next);
             }
         }
 
-        return effects;
+        return seen;
     }
 
     private static Body Read(string? source, SqlDialect dialect)
@@ -49,6 +52,8 @@ internal sealed class StoredCode
         var effects = reader.ReadRoutine(source);
         return new Body(reader.ListLasting(effects), effects.Entries);
     }
+
+    private IEnumerable<Body> ListBodies(SqlEntry entry) => _bodies.GetValueOrDefault(entry, []).Select(body => body.Value);
 
     private sealed record Body(List<string> Effects, IReadOnlyCollection<SqlEntry> Entries);
 }

@@ -29,11 +29,14 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
     public bool HasMissedData { get; private set; }
 
     /// <summary>Describes the tables that the actions may write and that are not read.</summary>
-    public IEnumerable<SweepGap> ListExcluded() => data.ExcludedTables.Select(server =>
-        new SweepGap(GapKind.Data, $"the data of {string.Join(", ", server.Value)} on {server.Key}, which ExcludeFromReset names")
+    public IEnumerable<SweepGap> ListExcluded() =>
+        from server in data.ExcludedTables
+        from tables in server.Value.GroupBy(data.IsKnownToBeWritten)
+        select new SweepGap(GapKind.Data, $"the data of {string.Join(", ", tables)} on {server.Key}, which ExcludeFromReset names")
         {
-            Subjects = server.Value,
-        });
+            Subjects = [.. tables],
+            IsHarmless = !tables.Key,
+        };
 
     /// <summary>Reads the data before a run.</summary>
     /// <param name="resetTime">When the reset began.</param>

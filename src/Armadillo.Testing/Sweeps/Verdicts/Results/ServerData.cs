@@ -26,6 +26,8 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     /// <summary>The servers that have got a write whose tables are unknown.</summary>
     private readonly HashSet<string> _writtenAnywhere = [];
 
+    /// <summary>The names of the tables that the routines and triggers of those writes name as written.</summary>
+    private readonly HashSet<string> _writtenByCode = [];
 
     /// <summary>For each server, the tables that requests read or refer to.</summary>
     private readonly Dictionary<string, HashSet<string>> _read = [];
@@ -84,7 +86,7 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
         var isNew = false;
         foreach (var logged in requests.Where(logged => logged.HasArrived && MayChangeData(logged.Request)))
         {
-            var server = logged.Request.Pattern.Server;
+            var (server, entries) = (logged.Request.Pattern.Server, logged.Request.SqlEntries);
             var holders = _readers.Keys.Where(other => getGroup(other) == getGroup(server)).ToList();
             if (holders.Count == 0 && logged.Request is { Route: RequestRoute.Store, HasResponse: true } or { IsUnreadable: true })
             {
@@ -99,6 +101,7 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
                 if (proven is null)
                 {
                     _writtenAnywhere.Add(holder);
+                    _writtenByCode.UnionWith(ListSchemas(holder, getGroup).SelectMany(schema => entries.SelectMany(schema.ListWrites)));
                 }
 
                 _written.UnionWith(proven?.Writes ?? []);
@@ -119,6 +122,10 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     /// <inheritdoc cref="RecordReader.FindRevisions"/>
     public IEnumerable<Range> FindRevisions(string text) =>
         _readers.Values.SelectMany(reader => reader.FindRevisions(text)).OrderBy(range => range.Start.GetOffset(text.Length));
+
+    /// <summary>Returns whether a request, or the stored code that it runs, names a table as written.</summary>
+    public bool IsKnownToBeWritten(string table) =>
+        _written.Contains(table.ToLowerInvariant()) || _writtenByCode.Contains(table.ToLowerInvariant());
 
     /// <summary>Notes a table that a trigger or a procedure writes.</summary>
     /// <returns>Whether that is news.</returns>

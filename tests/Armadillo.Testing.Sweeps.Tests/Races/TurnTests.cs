@@ -13,7 +13,11 @@ namespace Armadillo.Testing.Sweeps.Tests.Races;
 [Collection(nameof(Ledger))]
 public sealed class TurnTests(Ledger system)
 {
-    private static readonly RaceOptions _options = new() { MaxOrders = 5, FreeRuns = 1 };
+    /// <summary>The server without a kit is the database of that fixture under another name.</summary>
+    private static readonly RaceOptions _races = new() { Ignore = ["writes to Ledger"] };
+
+    private static readonly RaceOptions _options = _races with { MaxOrders = 5, FreeRuns = 1 };
+    private static readonly SweepOptions _failures = new() { Ignore = _races.Ignore, RecoveryTimeout = TimeSpan.Zero };
 
     private string DirectConnectionString => system["db"].Plan.DirectAccess["connectionString"];
 
@@ -23,9 +27,9 @@ public sealed class TurnTests(Ledger system)
         await using var module = await StartAsync(DescribeDatabase(DirectConnectionString));
         await using var source = NpgsqlDataSource.Create(module["db"].Access["connectionString"]);
 
-        var failure = await Assert.ThrowsAsync<SweepException>(() => module.SweepRacesAsync(_ => DepositAsync(source, "")));
+        var failure = await Assert.ThrowsAsync<SweepException>(() => module.SweepRacesAsync(_ => DepositAsync(source, ""), _races));
         var replayed = await Assert.ThrowsAsync<SweepException>(
-            () => module.SweepRacesAsync(_ => DepositAsync(source, ""), new RaceOptions { Only = failure.Message.Split('"')[^2] }));
+            () => module.SweepRacesAsync(_ => DepositAsync(source, ""), _races with { Only = failure.Message.Split('"')[^2] }));
         var result = await module.SweepRacesAsync(_ => DepositAsync(source, "FOR UPDATE"), _options);
 
         Assert.Matches(@"(?s)unreadable bytes.*balance=110.*Its steps have no text.*set the server's Protocol", failure.Message);
@@ -41,7 +45,7 @@ public sealed class TurnTests(Ledger system)
         await using var source = NpgsqlDataSource.Create($"{module["db"].Access["connectionString"]};Pooling=false");
 
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => module.SweepRacesAsync(_ => DepositAsync(source, ""), new RaceOptions { FreeRuns = 0 }));
+            () => module.SweepRacesAsync(_ => DepositAsync(source, ""), _races with { FreeRuns = 0 }));
 
         Assert.Contains("with 1 preemption", failure.Message, StringComparison.Ordinal);
     }
@@ -56,7 +60,7 @@ public sealed class TurnTests(Ledger system)
         var runCount = 0;
 
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => module.SweepLostResponsesAsync(_ => RetryAsync(), new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+            () => module.SweepLostResponsesAsync(_ => RetryAsync(), _failures));
 
         Assert.Contains("balance=120", failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("not reached", failure.Message, StringComparison.Ordinal);
@@ -93,7 +97,7 @@ public sealed class TurnTests(Ledger system)
             module["web"],
             token => client.PostAsync("/two-inserts", token),
             _ => ExecuteAsync("SELECT 1 / (1 - (SELECT count(*) FROM orders) + (SELECT count(*) FROM lines))"),
-            new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+            _failures));
 
         Assert.Equal(["after request to db"], failure.BrokenPoints);
         Assert.Contains("at 1 of 3 points", failure.Message, StringComparison.Ordinal);

@@ -101,17 +101,16 @@ public sealed class BlindSweepTests(Ledger system, TestDatabase database)
     }
 
     [Fact]
-    public async Task A_write_to_another_row_in_each_run_is_a_blind_spot()
+    public async Task A_row_that_only_every_second_run_writes_is_a_blind_spot()
     {
-        var id = 0;
-        var options = _races with { Arrange = _ => Task.FromResult(id = (id % 2) + 1) };
+        var run = 0;
 
         var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
             token => database.ExecuteAsync(
-                $"INSERT INTO orders DEFAULT VALUES; DELETE FROM accounts WHERE id = {id}", cancellationToken: token),
-            options));
+                $"INSERT INTO orders DEFAULT VALUES; INSERT INTO lines SELECT WHERE {run} % 2 = 0", cancellationToken: token),
+            _races with { Arrange = _ => Task.FromResult(run++) }));
 
-        Assert.Matches("blind spot: it cannot compare .*accounts", failure.Message);
+        Assert.Contains("blind spot: it cannot compare the rows of lines", failure.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -289,7 +289,7 @@ public sealed class ApplicationControlTests(StartingShop shop) : IClassFixture<S
             () => shop.SweepLostResponsesAsync(token => Post("/late", token), _options, shop["web"]));
 
         Assert.Equal(SweepFindings.None, failure.Findings);
-        Assert.Matches("""Raise the setting Tests:QuietPeriod .* to \d+s.\n.*Ignore = \["late INSERT lines"]$""", failure.Message);
+        Assert.Matches("lines.*Tests:QuietPeriod", failure.Message);
     }
 
     private Task<HttpResponseMessage> Post(string path, CancellationToken token) =>

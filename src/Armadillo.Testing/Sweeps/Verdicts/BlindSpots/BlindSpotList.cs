@@ -69,7 +69,8 @@ internal sealed class BlindSpotList
             {
                 Table = row.Table.Name,
                 Subjects = [row.Subject],
-                IsHarmless = !IsInEveryRun(allowed, run => run.Rows.Any(own => own.Row.Source == row.Source && allowed.IsOccasional(own))),
+                Remedy = "use fixed test data or an invariant, or raise Tests:QuietPeriod if the action causes those rows late",
+                IsHarmless = ListRuns(allowed).All(runs => DifferOnlyByFirstUse(runs, row.Source)),
             };
         }
 
@@ -87,7 +88,9 @@ internal sealed class BlindSpotList
 
         foreach (var effect in _effects.Union(_unreadCalls).OrderBy(effect => effect.Name, StringComparer.Ordinal))
         {
-            var isRegular = _unreadCalls.Contains(effect) || IsInEveryRun(allowed, run => run.Result.EffectsWithoutRows.Contains(effect));
+            // The others come from a first use, a reconnection or a timer.
+            var isRegular = _unreadCalls.Contains(effect)
+                || ListRuns(allowed).Any(runs => runs.Count > 1 && runs.TrueForAll(run => run.Result.EffectsWithoutRows.Contains(effect)));
             yield return new SweepGap(GapKind.Data, $"{effect.Name} to {effect.Server}")
             {
                 Subjects = [effect.Name],
@@ -101,8 +104,15 @@ internal sealed class BlindSpotList
         }
     }
 
-    /// <summary>What all controls of an order have is the work of the actions, and not that of a first use or of a timer.</summary>
-    private static bool IsInEveryRun(AllowedResults allowed, Func<MaskedResult, bool> hasIt) => allowed.MaskedControls
-        .Where(entry => !entry.Control.HasRestart).GroupBy(entry => entry.Control.Order, entry => entry.Masked)
-        .Any(runs => runs.Count() > 1 && runs.All(hasIt));
+    /// <summary>Returns the controls of each order, the oldest first.</summary>
+    private static IEnumerable<List<MaskedResult>> ListRuns(AllowedResults allowed) => allowed.MaskedControls
+        .GroupBy(entry => (entry.Control.Order, entry.Control.HasRestart), entry => entry.Masked).Select(runs => runs.ToList());
+
+    /// <summary>Returns whether all runs have the same rows in a table, except that the first may have more.</summary>
+    private static bool DifferOnlyByFirstUse(List<MaskedResult> runs, string source)
+    {
+        var texts = runs.ConvertAll(run => run.Rows.Where(row => row.Row.Source == source).Select(row => row.Text));
+        var firstHasMore = texts.Count > 1 && texts[0].Count() > texts[1].Count();
+        return Multisets.FindUnequal(firstHasMore ? texts[1..] : texts).Count == 0;
+    }
 }

@@ -115,7 +115,7 @@ public sealed class TurnTests(Ledger system)
         await using var source = NpgsqlDataSource.Create(module["db"].Access["connectionString"]);
 
         var failure = await Assert.ThrowsAsync<SweepException>(() => module.SweepRacesAsync(
-            _ => DepositAsync(source, ""), _ => Task.CompletedTask, _options with { Only = "A first", FreeRuns = 0 }));
+            _ => DepositAsync(source, ""), _ => DepositAsync(source, ""), _ => Task.CompletedTask, _races with { Only = "A first" }));
 
         Assert.Matches("the data of db, which has no Reset callback.*Reset = _ => Task.CompletedTask", failure.Message);
     }

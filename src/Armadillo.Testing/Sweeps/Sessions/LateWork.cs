@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Sweeps;
@@ -35,12 +34,18 @@ internal sealed class LateWork(SweepSession session)
         _patience = SweepTiming.Max(session.Host.Deadlines.Scale(recoveryTimeout), timing.Backoff) + timing.Silence;
         await runControlAsync().ConfigureAwait(false);
         var start = session.Actions.Outcomes.Min(outcome => outcome!.EndTimestamp);
-        var found = ListEffectsSince(start).Where(logged => _suspected.Contains(logged.Name)).DistinctBy(logged => logged.Name).ToList();
+        var found = ListEffectsSince(start).Intersect(_suspected).ToList();
         _suspected = [];
-        foreach (var logged in found)
+        _known.UnionWith(found);
+        foreach (var name in found)
         {
-            _known.Add(logged.Name);
-            session.Coverage.AddGap(Describe(logged.Name, Stopwatch.GetElapsedTime(start, logged.Timestamp)));
+            var text = $"failures and races at {name}, which comes long after the action";
+            session.Coverage.AddGap(new SweepGap(GapKind.Points, text)
+            {
+                Observation = $"{text}; raise Tests:QuietPeriod above its delay",
+                Subjects = [$"late {name}"],
+                Advice = "Raise the setting Tests:QuietPeriod above its delay.",
+            });
         }
 
         return found.Count > 0;
@@ -57,24 +62,13 @@ internal sealed class LateWork(SweepSession session)
         var start = session.Actions.Outcomes.Max(outcome => outcome?.EndTimestamp ?? 0);
         var awaited = _suspected.Count > 0 ? _suspected : _known;
         var (deadline, schedule) = (Deadline.After(_patience, TimeProvider.System), default(PollSchedule));
-        while (!ListEffectsSince(start).Any(logged => awaited.Contains(logged.Name)) && !deadline.HasPassed)
+        while (!ListEffectsSince(start).Any(awaited.Contains) && !deadline.HasPassed)
         {
             var pause = deadline.Clamp(schedule.Next(PollSchedule.LongestPause));
             await Task.Delay(pause, TimeProvider.System, session.Host.CancellationToken).ConfigureAwait(false);
         }
     }
 
-    private static SweepGap Describe(string effect, TimeSpan delay)
-    {
-        var text = $"failures and races at {effect}, which comes long after the action";
-        return new SweepGap(GapKind.Points, text)
-        {
-            Observation = $"{text}; raise Tests:QuietPeriod above its delay",
-            Subjects = [$"late {effect}"],
-            Advice = $"Raise the setting Tests:QuietPeriod above its delay, for example to {(int)(1.5 * delay.TotalSeconds) + 1}s.",
-        };
-    }
-
-    private IEnumerable<LoggedRequest> ListEffectsSince(long timestamp) =>
-        session.ListRequests().Where(logged => logged.HasEffect && logged.Timestamp > timestamp);
+    private IEnumerable<string> ListEffectsSince(long timestamp) =>
+        session.ListRequests().Where(logged => logged.HasEffect && logged.Timestamp > timestamp).Select(logged => logged.Name);
 }

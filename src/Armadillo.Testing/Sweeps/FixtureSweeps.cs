@@ -39,7 +39,7 @@ internal static class FixtureSweeps
         ArgumentNullException.ThrowIfNull(action);
         options ??= new SweepOptions();
         var rules = GetRules(invariant, ToRules(options), nameof(options));
-        var fixtures = new SweptFixtures(fixture, options.OtherFixtures, rules?.SharedIgnore ?? new IgnoreList(options.Ignore))
+        var fixtures = new SweptFixtures(fixture, options.OtherFixtures)
         {
             Invariant = Combine(invariant, options.Invariant),
             Arrange = options.Arrange,
@@ -56,7 +56,7 @@ internal static class FixtureSweeps
 
         if (isObserved && !options.Throw && !(spec.ObservesActivities && NamesActivity(options.Only)))
         {
-            var subject = new SweepSubject([action], application, rules);
+            var subject = CreateSubject([action], application, rules, options.Ignore);
             return fixtures.SweepAsync(all => EffectSweep.RunAsync(all, subject, options, isCrash: true));
         }
 
@@ -88,14 +88,14 @@ internal static class FixtureSweeps
         }
 
         var rules = GetRules(invariant, ToRules(options), nameof(options));
-        var fixtures = new SweptFixtures(fixture, options.OtherFixtures, rules?.SharedIgnore ?? new IgnoreList(options.Ignore))
+        var fixtures = new SweptFixtures(fixture, options.OtherFixtures)
         {
             Invariant = Combine(invariant, options.Invariant),
             Arrange = options.Arrange,
             Output = options.Output,
             CancellationToken = cancellationToken,
         };
-        var subject = new SweepSubject([action], application, rules);
+        var subject = CreateSubject([action], application, rules, options.Ignore);
         return fixtures.SweepAsync(host => EffectSweep.RunAsync(host, subject, options, isCrash: false));
     }
 
@@ -117,15 +117,22 @@ internal static class FixtureSweeps
         options ??= new RaceOptions();
         options.Validate(nameof(options), actions.Count);
         var rules = GetRules(invariant, ToRules(options), nameof(options));
-        var fixtures = new SweptFixtures(fixture, options.OtherFixtures, rules?.SharedIgnore ?? new IgnoreList(options.Ignore))
+        var fixtures = new SweptFixtures(fixture, options.OtherFixtures)
         {
             Invariant = Combine(invariant, options.Invariant),
             Arrange = options.Arrange,
             Output = options.Output,
             CancellationToken = cancellationToken,
         };
-        var subject = new SweepSubject([.. actions], Application: null, rules);
+        var subject = CreateSubject([.. actions], application: null, rules, options.Ignore);
         return fixtures.SweepAsync(host => RaceSweep.RunAsync(host, subject, options));
+    }
+
+    private static SweepSubject CreateSubject(
+        IReadOnlyList<Func<CancellationToken, Task>> actions, Instance? application, VerdictRules? rules, IReadOnlyList<string> ignore)
+    {
+        var ignored = new IgnoreList(ignore);
+        return new SweepSubject(actions, application, rules is null ? null : rules with { SharedIgnore = ignored }) { Ignored = ignored };
     }
 
     private static VerdictRules ToRules(SweepOptions options) => new()
@@ -154,7 +161,7 @@ internal static class FixtureSweeps
     {
         if (invariant is null)
         {
-            return rules with { SharedIgnore = new IgnoreList(rules.Ignore) };
+            return rules;
         }
 
         // The entries that accept a gap, such as "writes to Archive", have several words.

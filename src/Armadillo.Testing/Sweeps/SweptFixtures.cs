@@ -2,15 +2,13 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Sweeps;
-using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing;
 
 /// <summary>The fixtures of a sweep that a test has started. Those that its actions turn out to write to are added.</summary>
 /// <param name="fixture">The fixture whose method the test has called.</param>
 /// <param name="others">The option <c>OtherFixtures</c>.</param>
-/// <param name="ignored">The option <c>Ignore</c>.</param>
-internal sealed class SweptFixtures(ITopologyFixture fixture, IReadOnlyList<ITopologyFixture> others, IgnoreList ignored)
+internal sealed class SweptFixtures(ITopologyFixture fixture, IReadOnlyList<ITopologyFixture> others)
 {
     private readonly List<SweptFixture> _added = [];
 
@@ -37,7 +35,6 @@ internal sealed class SweptFixtures(ITopologyFixture fixture, IReadOnlyList<ITop
             Invariant = Invariant,
             Arrange = Arrange,
             WriteProgress = Output,
-            Ignored = ignored,
             AddedFixtures = [.. _added],
             ListOtherFixtures = () => OutsideWrites.FindFixtures(servers, fixture.AssemblyRun),
         };

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Secrets;
-using Armadillo.Testing.Sweeps.Verdicts;
 using Armadillo.Testing.Time;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -41,9 +40,6 @@ internal sealed class SweepHost(
     /// means for both.
     /// </summary>
     public bool NamesOptions { get; init; } = true;
-
-    /// <summary>The option <c>Ignore</c>.</summary>
-    public IgnoreList Ignored { get; init; } = new([]);
 
     /// <summary>The fixtures that take part because the actions were seen to write to them.</summary>
     public IReadOnlyList<SweptFixture> AddedFixtures { get; init; } = [];

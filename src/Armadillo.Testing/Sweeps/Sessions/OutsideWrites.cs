@@ -2,13 +2,15 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Idle;
 using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Finds out whether the actions may write to the servers of fixtures that do not take part in the sweep.</summary>
 /// <param name="host">The fixtures.</param>
 /// <param name="coverage">Gets those servers.</param>
-internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IAsyncDisposable
+/// <param name="ignored">The option <c>Ignore</c>.</param>
+internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage, IgnoreList ignored) : IAsyncDisposable
 {
     private readonly List<WatchedServer> _watched = [];
 
@@ -112,12 +114,12 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
         var step = fixture.Topology.Parts.ObservedLinks is null ? $"Put [ObserveConnections] on {name}, and add" : "Add";
         coverage.AddGap(new SweepGap(GapKind.Traffic, $"{writes} {server} of {name}, which is not reset, disturbed or compared")
         {
-            Subjects = [host.Ignored.Covers(server) ? server : GetSubject(fixture)],
+            Subjects = [ignored.Covers(server) ? server : GetSubject(fixture)],
             Advice = $"{step} that fixture to the option {nameof(SweepOptions.OtherFixtures)}.",
         });
     }
 
-    private bool IsAccepted(string server, SweptFixture fixture) => host.Ignored.Covers(server) || host.Ignored.Covers(GetSubject(fixture));
+    private bool IsAccepted(string server, SweptFixture fixture) => ignored.Covers(server) || ignored.Covers(GetSubject(fixture));
 
     private sealed record WatchedServer(SweptFixture Fixture, WatchedProbe Source)
     {

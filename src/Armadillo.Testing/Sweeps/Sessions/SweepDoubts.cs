@@ -5,9 +5,10 @@ using Armadillo.Testing.Sweeps.Verdicts;
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Fails a sweep without a finding if one of its gaps may hide a bug, and the test has not accepted that gap.</summary>
-/// <param name="host">Has the options of the test.</param>
+/// <param name="host">Has the invariant of the test.</param>
+/// <param name="ignored">The option <c>Ignore</c>.</param>
 /// <param name="allowed">What the controls show; null when only the test's invariant decides.</param>
-internal sealed class SweepDoubts(SweepHost host, AllowedResults? allowed)
+internal sealed class SweepDoubts(SweepHost host, IgnoreList ignored, AllowedResults? allowed)
 {
     /// <exception cref="SweepException">There is such a gap.</exception>
     public void ThrowIfAny(IEnumerable<SweepGap> gaps)
@@ -23,13 +24,13 @@ internal sealed class SweepDoubts(SweepHost host, AllowedResults? allowed)
     private bool MayHideBug(SweepGap gap) =>
         gap.Advice is not null || (gap is { IsBlindSpot: true, IsHarmless: false } && host.Invariant is null);
 
-    private IEnumerable<string> ListUnaccepted(SweepGap gap) => gap.Subjects.Where(subject => !host.Ignored.Covers(subject));
+    private IEnumerable<string> ListUnaccepted(SweepGap gap) => gap.Subjects.Where(subject => !ignored.Covers(subject));
 
     /// <returns>Empty if the line would not make the sweep pass, because it refuses actions that change nothing else.</returns>
     private string OfferIgnore(List<SweepGap> gaps)
     {
         var entries = gaps.SelectMany(ListUnaccepted).ToList();
-        var wider = new IgnoreList([.. host.Ignored.Patterns.Union(entries)]);
+        var wider = new IgnoreList([.. ignored.Patterns.Union(entries)]);
         if (entries.Count == 0 || allowed?.Controls.Any(control => HasOwnRows(wider.Apply(control.Result))) == false)
         {
             return "";

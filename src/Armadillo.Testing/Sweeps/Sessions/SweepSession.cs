@@ -20,6 +20,7 @@ internal sealed class SweepSession : IAsyncDisposable
     private readonly OutsideWrites _outsideWrites;
     private readonly bool _isKnownToBeQuiet;
     private readonly SilenceCheck? _silence;
+    private readonly IgnoreList _ignored;
 
     /// <summary>The servers on which the actions have had an effect in the runs before this one.</summary>
     private readonly HashSet<string> _writtenServers = [];
@@ -32,6 +33,7 @@ internal sealed class SweepSession : IAsyncDisposable
         (Host, _links, Application) = (host, links, subject.Application);
         _isKnownToBeQuiet = subject.IsKnownToBeQuiet;
         _silence = subject.Silence;
+        _ignored = subject.Ignored;
         Clients = new WireClients(host.Servers, subject.Application) { NameOfTestProcess = host.ApplicationName };
         Locks = new LockWaits(host.Servers, host.Timing);
         _callSites = new CallSiteTracker();
@@ -43,7 +45,7 @@ internal sealed class SweepSession : IAsyncDisposable
             OnStarting = () => RunningSilence?.ExpectNoTraffic(TrafficCount),
             OnReturned = action => RunningSilence?.OnReturned(action, TrafficCount, ListRequests(), Verdict!.Reader.MovesSequences),
         };
-        _outsideWrites = new OutsideWrites(host, Coverage);
+        _outsideWrites = new OutsideWrites(host, Coverage, _ignored);
         Data = new ServerData(host, Coverage);
         LateWork = new LateWork(this);
         if (subject.Rules is { } rules)
@@ -287,7 +289,7 @@ internal sealed class SweepSession : IAsyncDisposable
         if (Host.NamesOptions)
         {
             NoteWrittenServers();
-            new SweepDoubts(Host, Verdict?.Allowed).ThrowIfAny([.. summary.Gaps, .. Coverage.Gaps, .. ListGapsOfResets()]);
+            new SweepDoubts(Host, _ignored, Verdict?.Allowed).ThrowIfAny([.. summary.Gaps, .. Coverage.Gaps, .. ListGapsOfResets()]);
         }
 
         return summary;

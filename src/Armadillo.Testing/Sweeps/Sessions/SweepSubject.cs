@@ -8,6 +8,9 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="Rules">How results are compared with undisturbed runs; null when only the test's invariant decides.</param>
 internal sealed record SweepSubject(IReadOnlyList<Func<CancellationToken, Task>> Actions, Instance? Application, VerdictRules? Rules)
 {
+    /// <summary>The option <c>Ignore</c>, which accepts gaps also when only the invariant decides.</summary>
+    public IgnoreList Ignored { get; init; } = new([]);
+
     /// <summary>Whether the idle system has already been watched, and has sent nothing.</summary>
     public bool IsKnownToBeQuiet { get; init; }
 

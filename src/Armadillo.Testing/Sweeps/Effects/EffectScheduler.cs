@@ -95,6 +95,9 @@ internal abstract class EffectScheduler(EffectSetting setting) : Scheduler(setti
     /// <summary>Returns whether the application has had an effect, before or after the failure.</summary>
     protected bool HasHappened(EffectId id) => _happened.Contains(id) || _happenedDuringCheck.Contains(id);
 
+    /// <summary>Returns whether the request for an effect has been sent, and has no outcome yet.</summary>
+    protected bool IsUnderWay(EffectId id) => _candidates.ContainsValue(id);
+
     /// <summary>Is called when the application has responded to a caller, and when the action has ended.</summary>
     protected virtual void OnResponded() => Progress++;
 

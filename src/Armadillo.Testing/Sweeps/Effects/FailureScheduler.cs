@@ -180,10 +180,22 @@ internal sealed class FailureScheduler(
         }
     }
 
+    /// <summary>An effect that is under way may be carried out unseen, and one of another worker has a point of its own.</summary>
+    private List<EffectId> ListOwed()
+    {
+        var background = effects.Where(effect => effect.IsInBackground && IsResumable(effect)).ToList();
+        if (!background.Exists(effect => HasHappened(effect.Id)))
+        {
+            return [];
+        }
+
+        var next = background.Where(effect => !effect.Overlaps.Contains(point.Effect)).Select(effect => effect.Id);
+        return [.. next.Where(id => !HasHappened(id) && (!IsUnderWay(id) || _withheld.ContainsKey(id)))];
+    }
+
     private IEnumerable<Wait> Fail()
     {
-        var background = effects.Where(effect => effect.IsInBackground && IsResumable(effect)).Select(effect => effect.Id).ToList();
-        _owed = background.Exists(HasHappened) ? background.FindAll(id => !HasHappened(id)) : [];
+        _owed = ListOwed();
         if (point.After is not null && _last is { HasResponse: false })
         {
             var time = SweepTiming.Format(Timing.Processing);

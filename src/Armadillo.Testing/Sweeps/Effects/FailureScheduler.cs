@@ -195,7 +195,6 @@ internal sealed class FailureScheduler(
 
     private IEnumerable<Wait> Fail()
     {
-        _owed = ListOwed();
         if (point.After is not null && _last is { HasResponse: false })
         {
             var time = SweepTiming.Format(Timing.Processing);
@@ -203,6 +202,7 @@ internal sealed class FailureScheduler(
             yield return Pause(Timing.Processing);
         }
 
+        _owed = ListOwed();
         if (Setting.IsCrash)
         {
             Emit(new SweepCommand.ShowFailure(_isAtMark ? $"is killed at {point.Id}" : "is killed"));

@@ -39,9 +39,13 @@ internal sealed class LateWork(SweepSession session)
         _known.UnionWith(found);
         foreach (var name in found)
         {
-            session.Coverage.AddGap(
-                GapKind.Points,
-                $"failures and races at {name}, which comes long after the action; raise Tests:QuietPeriod above its delay");
+            var text = $"failures and races at {name}, which comes long after the action";
+            session.Coverage.AddGap(new SweepGap(GapKind.Points, text)
+            {
+                Observation = $"{text}; raise Tests:QuietPeriod above its delay",
+                Subjects = [$"late {name}"],
+                Advice = "Raise the setting Tests:QuietPeriod above its delay.",
+            });
         }
 
         return found.Count > 0;

@@ -8,6 +8,7 @@ internal sealed class BlindSpotList
     private const int MaxNamed = 6;
 
     private readonly HashSet<RowlessEffect> _effects = [];
+    private readonly HashSet<RowlessEffect> _unreadCalls = [];
     private readonly SortedSet<string> _serviceCalls = new(StringComparer.Ordinal);
 
     /// <summary>Returns the blind spots among some gaps, except those that the test has acknowledged with <c>Ignore</c>.</summary>
@@ -42,7 +43,7 @@ internal sealed class BlindSpotList
             }
             else if (logged is { Request.Route: RequestRoute.Stub, HasArrived: true, Content: null })
             {
-                _effects.Add(new RowlessEffect(logged.Request.Pattern.Name, logged.Request.Pattern.Server));
+                _unreadCalls.Add(new RowlessEffect(logged.Request.Pattern.Name, logged.Request.Pattern.Server));
             }
         }
     }
@@ -50,12 +51,13 @@ internal sealed class BlindSpotList
     /// <summary>Returns what is not compared. A call between two applications is no blind spot, because its effects are compared.</summary>
     public IEnumerable<SweepGap> List(AllowedResults allowed)
     {
-        foreach (var (subject, blindness) in BlindFields.Find(allowed))
+        foreach (var field in BlindFields.Find(allowed))
         {
-            yield return new SweepGap(GapKind.Data, $"{subject}, which {blindness.Reason}")
+            yield return new SweepGap(GapKind.Data, $"{field.Subject}, which {field.Blindness.Reason}")
             {
-                Subjects = [subject],
-                Remedy = blindness.Remedy,
+                Subjects = [field.Subject],
+                Remedy = field.Blindness.Remedy,
+                IsHarmless = field.IsHarmless,
             };
         }
 
@@ -67,6 +69,8 @@ internal sealed class BlindSpotList
             {
                 Table = row.Table.Name,
                 Subjects = [row.Subject],
+                Remedy = "use fixed test data or an invariant, or raise Tests:QuietPeriod if the action causes those rows late",
+                IsHarmless = ListRuns(allowed).All(runs => DifferOnlyByFirstUse(runs, row.Source)),
             };
         }
 
@@ -75,17 +79,40 @@ internal sealed class BlindSpotList
             // The text names no field, because a field may contain such a number by chance.
             var tables = string.Join(" and ", references.Select(reference => reference.Table).Distinct().Order(StringComparer.Ordinal));
             var text = $"whether the ids of new rows in {tables} are copied correctly to responses and to columns without a foreign key";
-            yield return new SweepGap(GapKind.Data, text) { Subjects = [.. references.Select(reference => reference.Field).Distinct()] };
+            yield return new SweepGap(GapKind.Data, text)
+            {
+                Subjects = [.. references.Select(reference => reference.Field).Distinct()],
+                IsHarmless = true,
+            };
         }
 
-        foreach (var (name, server) in _effects.OrderBy(effect => effect.Name, StringComparer.Ordinal))
+        foreach (var effect in _effects.Union(_unreadCalls).OrderBy(effect => effect.Name, StringComparer.Ordinal))
         {
-            yield return new SweepGap(GapKind.Data, $"{name} to {server}") { Subjects = [name] };
+            // The others come from a first use, a reconnection or a timer.
+            var isRegular = _unreadCalls.Contains(effect)
+                || ListRuns(allowed).Any(runs => runs.Count > 1 && runs.TrueForAll(run => run.Result.EffectsWithoutRows.Contains(effect)));
+            yield return new SweepGap(GapKind.Data, $"{effect.Name} to {effect.Server}")
+            {
+                Subjects = [effect.Name],
+                IsHarmless = !isRegular,
+            };
         }
 
         foreach (var call in _serviceCalls)
         {
             yield return new SweepGap(GapKind.Traffic, call);
         }
+    }
+
+    /// <summary>Returns the controls of each order, the oldest first.</summary>
+    private static IEnumerable<List<MaskedResult>> ListRuns(AllowedResults allowed) => allowed.MaskedControls
+        .GroupBy(entry => (entry.Control.Order, entry.Control.HasRestart), entry => entry.Masked).Select(runs => runs.ToList());
+
+    /// <summary>Returns whether all runs have the same rows in a table, except that the first may have more.</summary>
+    private static bool DifferOnlyByFirstUse(List<MaskedResult> runs, string source)
+    {
+        var texts = runs.ConvertAll(run => run.Rows.Where(row => row.Row.Source == source).Select(row => row.Text));
+        var firstHasMore = texts.Count > 1 && texts[0].Count() > texts[1].Count();
+        return Multisets.FindUnequal(firstHasMore ? texts[1..] : texts).Count == 0;
     }
 }

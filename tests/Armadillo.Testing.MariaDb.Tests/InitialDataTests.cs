@@ -140,6 +140,18 @@ public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
         Assert.Empty(Directory.GetDirectories(Cache));
     }
 
+    [Fact]
+    [NeedsNoServer]
+    public async Task An_entry_of_commit_0392891b_is_used()
+    {
+        var data = Directory.CreateDirectory(Path.Combine(Cache, _key, "data", "mysql")).Parent!.FullName;
+        await File.WriteAllTextAsync(Path.Combine(data, "ibdata1"), "pages");
+        await File.WriteAllTextAsync(Path.Combine(Cache, _key, "checksums"), "ibdata1 5 a2200359\nmysql directory");
+        var target = Directory.CreateDirectory(Path.Combine(Root, "target")).FullName;
+
+        Assert.NotNull(await new InitialDataCache(Cache).TryRestoreAsync(_key, target, CancellationToken.None));
+    }
+
     [Theory]
     [NeedsNoServer]
     [InlineData("--lower-case-table-names=1")]

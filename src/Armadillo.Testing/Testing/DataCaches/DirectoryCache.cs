@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using System.Diagnostics;
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Armadillo.Testing.Kits;
@@ -7,7 +9,8 @@ namespace Armadillo.Testing.DataCaches;
 
 /// <summary>
 /// Keeps the prepared data directories of a kit for later starts, each under a key for everything that its content depends on. An entry
-/// appears complete or not at all, whatever happens to the test host, and its data never changes.
+/// appears complete or not at all, whatever happens to the test host, and its data never changes. Checksums show whether something else
+/// has damaged it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class DirectoryCache
@@ -16,6 +19,10 @@ public abstract class DirectoryCache
     private const int KeyLength = 32;
     private const string UnfinishedSuffix = ".unfinished";
     private const string NextCopyName = "next";
+    private const string ChecksumsName = "checksums";
+
+    /// <summary>The file with the ID of the only process that uses an entry.</summary>
+    private const string ProcessName = "process";
 
     /// <summary>A younger entry may still be in use by another test host.</summary>
     private static readonly TimeSpan _minDeletionAge = TimeSpan.FromHours(1);
@@ -27,14 +34,14 @@ public abstract class DirectoryCache
     private readonly bool _isOwnRoot;
 
     private readonly string _dataFile;
-    private readonly string _noteFile;
+    private readonly string? _noteFile;
 
     /// <summary>Opens a cache. If it cannot be written, as in a read-only home, one among the temporary files takes its place.</summary>
     /// <param name="name">The name of the kit's directory in <see cref="ServerDirectory.Cache"/>.</param>
     /// <param name="directory">The directory that the user has chosen instead; <see langword="null"/> for none.</param>
     /// <param name="dataFile">A file that every data directory has.</param>
-    /// <param name="noteFile">The name of the private file in which an entry keeps its note.</param>
-    protected DirectoryCache(string name, string? directory, string dataFile, string noteFile)
+    /// <param name="noteFile">The name of the private file in which an entry keeps its note; <see langword="null"/> for none.</param>
+    protected DirectoryCache(string name, string? directory, string dataFile, string? noteFile)
     {
         (_dataFile, _noteFile) = (dataFile, noteFile);
         _root = directory is not null ? Path.GetFullPath(directory) : Path.Combine(ServerDirectory.Cache, name);
@@ -62,7 +69,7 @@ public abstract class DirectoryCache
     public static string CreateKey(IEnumerable<string> inputs) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', inputs))))[..KeyLength];
 
-    /// <summary>Copies an entry into an empty directory. An entry that cannot be used is removed, so that it is stored anew.</summary>
+    /// <summary>Copies an entry into an empty directory. A damaged entry is removed, so that it is stored anew.</summary>
     /// <returns>The note of the entry; <see langword="null"/> when there is no such entry.</returns>
     public async Task<string?> TryRestoreAsync(string key, string target, CancellationToken cancellationToken)
     {
@@ -74,16 +81,8 @@ public abstract class DirectoryCache
 
         try
         {
-            var note = await File.ReadAllTextAsync(Path.Combine(entry, _noteFile), cancellationToken).ConfigureAwait(false);
-            if (IsComplete(Path.Combine(entry, "data"), note, target))
+            if (await TryRestoreEntryAsync(entry, target, cancellationToken).ConfigureAwait(false) is { } note)
             {
-                Directory.SetLastWriteTimeUtc(entry, TimeProvider.System.GetUtcNow().UtcDateTime);
-                var next = Path.Combine(entry, NextCopyName);
-                if (!IsComplete(next, note, target) || !TryMove(next, target))
-                {
-                    await ServerDirectory.CopyAsync(Path.Combine(entry, "data"), target, cancellationToken).ConfigureAwait(false);
-                }
-
                 return note;
             }
         }
@@ -93,17 +92,43 @@ public abstract class DirectoryCache
         }
 
         Remove(entry);
-        foreach (var file in Directory.GetFiles(target))
-        {
-            File.Delete(file);
-        }
-
-        foreach (var directory in Directory.GetDirectories(target))
-        {
-            Directory.Delete(directory, recursive: true);
-        }
-
+        Empty(target);
         return null;
+    }
+
+    /// <returns>The note; null when the entry cannot be used.</returns>
+    private async Task<string?> TryRestoreEntryAsync(string entry, string target, CancellationToken cancellationToken)
+    {
+        var checksums = await File.ReadAllTextAsync(Path.Combine(entry, ChecksumsName), cancellationToken).ConfigureAwait(false);
+        var note = _noteFile is null
+            ? ""
+            : await File.ReadAllTextAsync(Path.Combine(entry, _noteFile), cancellationToken).ConfigureAwait(false);
+        var (data, next) = (Path.Combine(entry, "data"), Path.Combine(entry, NextCopyName));
+        if (!IsUsable(data, target))
+        {
+            return null;
+        }
+
+        // The copy is checked instead of its source, because another test host may remove the entry meanwhile.
+        Directory.SetLastWriteTimeUtc(entry, TimeProvider.System.GetUtcNow().UtcDateTime);
+        if (IsUsable(next, target) && TryMove(next, target))
+        {
+            if (Checksums.Describe(target, note) == checksums)
+            {
+                return note;
+            }
+
+            Empty(target);
+        }
+
+        await ServerDirectory.CopyAsync(data, target, cancellationToken).ConfigureAwait(false);
+        return Checksums.Describe(target, note) == checksums ? note : null;
+    }
+
+    private static void Empty(string directory)
+    {
+        Array.ForEach(Directory.GetFiles(directory), File.Delete);
+        Array.ForEach(Directory.GetDirectories(directory), child => Directory.Delete(child, recursive: true));
     }
 
     private static void Remove(string entry)
@@ -150,7 +175,18 @@ public abstract class DirectoryCache
     }
 
     /// <summary>Adds a copy of a data directory whose server does not run. Does nothing when another test host was faster.</summary>
-    public async Task StoreAsync(string key, string source, string note, CancellationToken cancellationToken)
+    /// <param name="key">The key of the entry.</param>
+    /// <param name="source">The data directory.</param>
+    /// <param name="note">What a start needs besides the data, such as a password. Empty in a cache without notes.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public Task StoreAsync(string key, string source, string note, CancellationToken cancellationToken) =>
+        StoreAsync(key, source, note, processId: null, cancellationToken);
+
+    /// <summary>Does the same for a key that no other process uses. A later run deletes the entry.</summary>
+    public Task StoreForThisRunAsync(string key, string source, string note, CancellationToken cancellationToken) =>
+        StoreAsync(key, source, note, Environment.ProcessId, cancellationToken);
+
+    private async Task StoreAsync(string key, string source, string note, int? processId, CancellationToken cancellationToken)
     {
         var entry = Path.Combine(_root, key);
         if (Directory.Exists(entry))
@@ -164,7 +200,17 @@ public abstract class DirectoryCache
         {
             await ServerDirectory.CopyAsync(source, Path.Combine(unfinished, "data"), cancellationToken).ConfigureAwait(false);
             Trim(Path.Combine(unfinished, "data"));
-            await SecretFile.WriteAsync(Path.Combine(unfinished, _noteFile), note, cancellationToken).ConfigureAwait(false);
+            await WriteAsync(ChecksumsName, Checksums.Describe(Path.Combine(unfinished, "data"), note)).ConfigureAwait(false);
+            if (_noteFile is not null)
+            {
+                await WriteAsync(_noteFile, note).ConfigureAwait(false);
+            }
+
+            if (processId is { } id)
+            {
+                await WriteAsync(ProcessName, id.ToString(CultureInfo.InvariantCulture)).ConfigureAwait(false);
+            }
+
             Directory.Move(unfinished, entry);
         }
         catch (Exception e)
@@ -177,6 +223,8 @@ public abstract class DirectoryCache
         }
 
         DeleteOldEntries();
+
+        Task WriteAsync(string name, string text) => SecretFile.WriteAsync(Path.Combine(unfinished, name), text, cancellationToken);
     }
 
     /// <summary>Returns a new path for a directory that may be incomplete. Only the checksum in its name shows that it is ours.</summary>
@@ -186,36 +234,31 @@ public abstract class DirectoryCache
         return $"{path}.{GetChecksum(Path.GetFileName(path))}{UnfinishedSuffix}";
     }
 
-    /// <summary>Returns whether the server can use a stored directory. Tools that store caches may lose parts of it.</summary>
-    /// <param name="data">The directory.</param>
-    /// <param name="note">The note of its entry.</param>
-    protected abstract bool IsIntact(string data, string note);
-
     /// <summary>Deletes what the server does not need from the copy that is being stored. Default: nothing.</summary>
     protected virtual void Trim(string data)
     {
     }
 
     /// <param name="data">Data directory in the cache.</param>
-    /// <param name="note">The note of its entry.</param>
     /// <param name="target">The directory for the copy, which belongs to the server's user.</param>
-    private bool IsComplete(string data, string note, string target) =>
-        File.Exists(Path.Combine(data, _dataFile)) && IsIntact(data, note) && ServerDirectory.HaveSameOwner(data, target);
+    private bool IsUsable(string data, string target) =>
+        File.Exists(Path.Combine(data, _dataFile)) && ServerDirectory.HaveSameOwner(data, target);
 
     private static string GetChecksum(string name) => CreateKey([nameof(Armadillo), name])[..8];
 
     private static bool IsUnfinished(DirectoryInfo directory) => directory.Name.Split('.') is [var key, var random, _, _]
         && directory.Name == $"{key}.{random}.{GetChecksum($"{key}.{random}")}{UnfinishedSuffix}";
 
-    /// <summary>Whether a directory has a key as its name, and exactly the content that all releases give an entry.</summary>
+    /// <summary>Whether a directory has a key as its name, and only the content that a release gives an entry.</summary>
     private bool IsEntry(DirectoryInfo directory)
     {
         try
         {
             return directory.Name.Length == KeyLength && directory.Name.All(char.IsAsciiHexDigitLower)
-                && File.Exists(Path.Combine(directory.FullName, _noteFile))
+                && File.Exists(Path.Combine(directory.FullName, _noteFile ?? ChecksumsName))
                 && File.Exists(Path.Combine(directory.FullName, "data", _dataFile))
-                && directory.EnumerateFileSystemInfos().All(part => part.Name is "data" or NextCopyName || part.Name == _noteFile);
+                && directory.EnumerateFileSystemInfos()
+                    .All(part => part.Name is "data" or NextCopyName or ChecksumsName or ProcessName || part.Name == _noteFile);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -261,10 +304,35 @@ public abstract class DirectoryCache
         }
     }
 
+    private static bool IsOfEndedRun(DirectoryInfo entry)
+    {
+        var file = Path.Combine(entry.FullName, ProcessName);
+        try
+        {
+            if (File.Exists(file) && int.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out var id))
+            {
+                Process.GetProcessById(id).Dispose();
+            }
+
+            return false;
+        }
+        catch (Exception e) when (e is ArgumentException or IOException)
+        {
+            // There is no such process, or another test host removes the entry already.
+            return true;
+        }
+    }
+
     private void DeleteOldEntries()
     {
         var directories = new DirectoryInfo(_root).GetDirectories().Where(directory => directory.LinkTarget is null).ToList();
-        var surplus = directories.Where(IsEntry).OrderByDescending(entry => entry.LastWriteTimeUtc).Skip(MaxEntries);
+        var entries = directories.Where(IsEntry).ToLookup(IsOfEndedRun);
+        foreach (var entry in entries[true])
+        {
+            Remove(entry.FullName);
+        }
+
+        var surplus = entries[false].OrderByDescending(entry => entry.LastWriteTimeUtc).Skip(MaxEntries);
         foreach (var directory in directories.Where(IsUnfinished).Concat(surplus))
         {
             if (TimeProvider.System.GetUtcNow() - directory.LastWriteTimeUtc > _minDeletionAge)

@@ -30,6 +30,31 @@ public sealed class CrashRecoveryTests
     }
 
     [Fact]
+    public async Task A_crash_during_the_slow_reset_of_another_server_costs_the_class_no_data()
+    {
+        // The start of the application keeps the reset from ending before the crash is noticed.
+        await using var tests = await Series.StartAsync(() => new FileSystem("touch row-$$ && while [ -e $0.hold ]; do sleep 0.05; done"));
+        var (fixture, topology) = (tests.Fixture, tests.Fixture.Topology);
+        var series = await SetUpAsync(tests);
+        await series.RunAsync(static () => Task.CompletedTask);
+        using var other = System.Diagnostics.Process.GetProcessById(topology["other"].ProcessId!.Value);
+        using var watcher = new FileSystemWatcher(fixture.Files.Instance.Directories.Data);
+        watcher.Deleted += (_, _) => other.Kill();
+
+        var problem = await series.RunCrashingAsync(() =>
+        {
+            fixture.Files.Write("schema-1");
+            watcher.EnableRaisingEvents = true;
+            return File.WriteAllTextAsync($"{watcher.Path}.hold", "");
+        });
+        watcher.EnableRaisingEvents = false;
+        File.Delete($"{watcher.Path}.hold");
+
+        Assert.Equal("other", problem.Report.Instance);
+        await series.RunAsync(() => ExpectAsync(fixture, topology, "schema-class seed"));
+    }
+
+    [Fact]
     public async Task A_crash_between_two_tests_is_reported_at_the_end_and_costs_the_class_no_data()
     {
         var tests = await Series.StartAsync(() => new FileSystem());

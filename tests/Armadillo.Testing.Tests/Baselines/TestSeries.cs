@@ -89,6 +89,19 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
         return test.Output;
     }
 
+    /// <summary>Runs a test that asks only for an isolated resource, and whose body must succeed.</summary>
+    /// <returns>The problems of its cleanup.</returns>
+    public async Task<IReadOnlyList<Exception>> TryRunAsync<TResource>(Func<TResource, Task> bodyAsync)
+    {
+        var test = new Test($"test {Interlocked.Increment(ref _count)}");
+        var scope = await _run.BeginAsync(test, typeof(ClassWith<TResource>), [Fixture], []);
+        scope.Enter();
+        var failure = await Record.ExceptionAsync(() => bodyAsync((TResource)scope.Resolve(typeof(TResource))));
+        var problems = await scope.EndAsync(failure is null ? TestOutcome.Passed : TestOutcome.Failed, failure);
+        Assert.Null(failure);
+        return problems;
+    }
+
     /// <summary>Runs a test whose constructor gets the arguments. Problems that the caller never reads fail the disposal.</summary>
     public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunAsync(
         Func<Task> bodyAsync, IReadOnlyList<object> arguments, Type? testClass = null)

@@ -17,6 +17,9 @@ internal sealed class BaselineFactory(Topology topology, IEnumerable<KitBaseline
 
     public TestOptions Options => options;
 
+    /// <summary>The instances that were running when a reset began which has not ended. After a crash, the next one starts them.</summary>
+    public IReadOnlyCollection<Instance> InstancesOfUnfinishedReset { get; set; } = [];
+
     /// <summary>Returns a number that tells the files of a new baseline from those of all others.</summary>
     public int TakeGeneration() => Interlocked.Increment(ref _generation);
 

@@ -11,6 +11,8 @@ internal sealed class CallbackBaseline(Topology topology, Instance instance) : S
     public static bool AppliesTo(Instance instance) =>
         instance.Plan.Spec.Reset is not null || instance.Plan.CallbackServer?.Current.Reset is not null;
 
+    public override bool CanRepeatFastPath => true;
+
     public override Task CaptureAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)

@@ -76,18 +76,75 @@ internal sealed class ConformanceRounds<TServer>(
         });
     }
 
+    /// <summary>Kills the server during the reset of a change. No round can follow, because the topology is no longer replaced.</summary>
+    public async Task RunWithCrashAsync(StateChange<TServer> change)
+    {
+        const string Description = "a crash during the reset";
+        fixture.TestBed!.ForbidReplacement($"It must recover from {Description}.");
+        var failure = await TryRunAsync($"{change.Name}, {Description}", async () =>
+        {
+            await change.ApplyAsync(Server, Random, cancellationToken).ConfigureAwait(false);
+            Baseline.Reset.InterruptNext(CrashAsync);
+        }).ConfigureAwait(false);
+        if (failure is not InstanceCrashedException)
+        {
+            throw Fail(Description, failure?.Message ?? "The crash was not reported.", failure);
+        }
+
+        try
+        {
+            failure = await TryRunAsync("the test after the crash", static () => Task.CompletedTask).ConfigureAwait(false);
+        }
+        catch (TopologyUnusableException e)
+        {
+            failure = e;
+        }
+
+        if (failure is not null)
+        {
+            throw Fail(Description, failure.Message, failure);
+        }
+    }
+
+    /// <summary>Ends when the crash cancels the reset.</summary>
+    private async Task CrashAsync(CancellationToken resetToken)
+    {
+        await Baseline.Servers[0].Instance.SignalAsync(ProcessSignal.Kill, resetToken).ConfigureAwait(false);
+        await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, resetToken).ConfigureAwait(false);
+    }
+
     private async Task<ResetReport> RunAsync(string description, Func<Task> bodyAsync)
+    {
+        TopologyBaseline? baseline = null;
+        var cause = await TryRunAsync(description, () =>
+        {
+            baseline = Baseline;
+            return bodyAsync();
+        }).ConfigureAwait(false);
+        if (cause is not null)
+        {
+            throw Fail(description, cause.Message, cause);
+        }
+
+        var report = baseline?.Reset.LastReport ?? throw Fail(description, "The topology was replaced without a reset.");
+        Result = report.NeedsFreshTopology ? Result with { FreshTopologies = Result.FreshTopologies + 1 }
+            : report.WasSlow ? Result with { SlowResets = Result.SlowResets + 1 }
+            : Result with { FastResets = Result.FastResets + 1 };
+        return report;
+    }
+
+    /// <returns>Why the test has failed; null when it has passed.</returns>
+    private async Task<Exception?> TryRunAsync(string description, Func<Task> bodyAsync)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"Round {++_count}");
         log($"{name}: {description}");
         var test = new Round(new TestIdentity(name, name), log, cancellationToken);
         var scope = await run.BeginAsync(test, typeof(object), [fixture], []).ConfigureAwait(false);
         scope.Enter();
-        var baseline = Baseline;
         Exception? failure = null;
         try
         {
-            await (baseline.Servers.Count > 0
+            await (Baseline.Servers.Count > 0
                 ? bodyAsync()
                 : throw new InvalidOperationException($"The kit has no baseline. Register one with {nameof(KitBuilder<>.WithBaseline)}."))
                 .ConfigureAwait(false);
@@ -99,16 +156,7 @@ internal sealed class ConformanceRounds<TServer>(
 
         var problems = await scope.EndAsync(failure is null ? TestOutcome.Passed : TestOutcome.Failed, failure).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-        if ((failure ?? (problems.Count > 0 ? problems[0] : null)) is { } cause)
-        {
-            throw Fail(description, cause.Message, cause);
-        }
-
-        var report = baseline.Reset.LastReport ?? throw Fail(description, "The topology was replaced without a reset.");
-        Result = report.NeedsFreshTopology ? Result with { FreshTopologies = Result.FreshTopologies + 1 }
-            : report.WasSlow ? Result with { SlowResets = Result.SlowResets + 1 }
-            : Result with { FastResets = Result.FastResets + 1 };
-        return report;
+        return failure ?? (problems.Count > 0 ? problems[0] : null);
     }
 
     private ResetConformanceException Fail(string description, string problem, Exception? cause = null) =>

@@ -27,6 +27,11 @@ public sealed class ResetConformance<TServer>
     /// <summary>Share of the random rounds that end with a kill, stop, restart or suspension of the server, 0 to 1. Default: 0.2.</summary>
     public double FaultShare { get; init; } = 0.2;
 
+    /// <summary>
+    /// Whether the server also crashes during a last reset, after which the same topology must return to its baseline. Default: no.
+    /// </summary>
+    public bool CrashDuringReset { get; init; }
+
     /// <summary>Gets a line for each round, and what its reset has written. Default: nothing.</summary>
     public Action<string> Log { get; init; } = static _ => { };
 
@@ -75,6 +80,11 @@ public sealed class ResetConformance<TServer>
         {
             var changes = random.GetItems(fast.Length > 0 && random.Next(2) == 0 ? fast : all, random.Next(1, MaxChangesPerRound + 1));
             await rounds.RunTogetherAsync(changes, hasFault: random.NextDouble() < FaultShare).ConfigureAwait(false);
+        }
+
+        if (CrashDuringReset)
+        {
+            await rounds.RunWithCrashAsync(fast.FirstOrDefault() ?? all[0]).ConfigureAwait(false);
         }
     }
 }

@@ -129,22 +129,43 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
             throw new InvalidOperationException($"the data directory of {instance.Name} cannot be restored, because {obstacle}");
         }
 
-        if (instance.Parts.HasProcess)
+        try
         {
-            using var operation = await instance.Parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
-            await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
+            await ReplaceAndStartAsync(source, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InstanceCrashedException e) when (WasKilledAtStart(e.Report) && !cancellationToken.IsCancellationRequested)
+        {
+            // The copy is intact, whereas a fresh topology would lack the data of the class.
+            instance.Parts.Note("was killed while it started on the restored data, so it is restored once more");
+            await ReplaceAndStartAsync(source, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private bool WasKilledAtStart(CrashReport crash) => crash.Instance == instance.Name && crash.Exit.Signal == ProcessSignal.Kill;
+
+    private async Task ReplaceAndStartAsync(string? source, CancellationToken cancellationToken)
+    {
+        // A crash cancels the reset without waiting for it. The start that follows waits for this operation, and finds the whole copy.
+        using (await instance.Parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (instance.Parts.HasProcess)
+            {
+                await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            await ReplaceAsync(source).ConfigureAwait(false);
         }
 
-        await ReplaceAsync(source, cancellationToken).ConfigureAwait(false);
         await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
     }
 
-    private Task ReplaceAsync(string? source, CancellationToken cancellationToken)
+    private Task ReplaceAsync(string? source)
     {
         if (Remote is { } remote)
         {
             Use.WasRestoredThroughEngine = true;
-            return remote.ReplaceAsync(Data, source is null ? null : Archive, _excludedFiles, cancellationToken);
+            return remote.ReplaceAsync(Data, source is null ? null : Archive, _excludedFiles, instance.Parts.Host.StoppingToken);
         }
 
         // The directory itself stays: it may be mounted, and some servers find the shared memory of a killed process by its inode.
@@ -153,7 +174,7 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
             Delete(entry);
         }
 
-        return source is null ? Task.CompletedTask : ServerDirectory.CopyAsync(source, Data, cancellationToken);
+        return source is null ? Task.CompletedTask : ServerDirectory.CopyAsync(source, Data, CancellationToken.None);
     }
 
     private async Task CopyRemoteAsync(IRemoteDirectories remote, CancellationToken cancellationToken)

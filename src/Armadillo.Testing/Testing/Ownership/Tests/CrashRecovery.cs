@@ -32,6 +32,7 @@ internal sealed class CrashRecovery : ITopologyRecovery
         var baseline = data.Store.GetActive(testBed.Topology);
         var leases = _interrupted.Where(entry => entry.Crash == crash).Select(entry => entry.Lease).ToList();
         Forget();
+        await baseline.Reset.StartInterruptedServersAsync(cancellationToken).ConfigureAwait(false);
         if (leases is [{ IsShared: false } lease] && lease.BegunStepCount == lease.Steps.Count)
         {
             // They would repeat the interrupted work during the reset, which starts them again.

@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
 
-/// <summary>Deals with the transactions that began during a test and are still open after it.</summary>
+/// <summary>Deals with the transactions and statements that began during a test and have not ended with it.</summary>
 /// <param name="client">The server.</param>
 /// <param name="isTestConnection">Whether a client port belongs to the tests; null when that is not known.</param>
 /// <param name="pgBouncer">Knows the clients behind its own connections; null when there is no PgBouncer.</param>
@@ -31,20 +31,26 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
     /// <param name="databases">The OIDs of the databases that are reset.</param>
     public TransactionList CreateList(IEnumerable<uint> databases)
     {
+        // A procedure that commits begins new transactions within its statement. One that has committed counts as a writer.
+        const string Began = "least(xact_start, query_start)";
         var sql = string.Create(
             CultureInfo.InvariantCulture,
             $"""
-            SELECT pid, coalesce(client_port, -1), backend_xid IS NOT NULL, {ToMicroseconds("backend_start")} > $1,
-                xact_start < clock_timestamp() - interval '1 second', state LIKE 'idle%'
+            SELECT pid, coalesce(client_port, -1), backend_xid IS NOT NULL OR coalesce(query_start < xact_start, false),
+                {ToMicroseconds("backend_start")} > $1,
+                least({ToMicroseconds(Began)}, nullif($3, 0)) < {ToMicroseconds("clock_timestamp() - interval '1 second'")},
+                state LIKE 'idle%'
             FROM pg_stat_get_activity(NULL)
             WHERE backend_type = 'client backend' AND application_name <> '{PostgresAccess.ApplicationName}'
-                AND datid IN ({string.Join(", ", databases)})
-                AND {ToMicroseconds("xact_start")} BETWEEN $2 AND coalesce(nullif($3, 0), {ToMicroseconds("now()")})
+                AND datid IN ({string.Join(", ", databases)}) AND (xact_start IS NOT NULL OR state = 'active')
+                AND ({ToMicroseconds(Began)} BETWEEN $2 AND coalesce(nullif($3, 0), {ToMicroseconds("now()")})
+                    OR (state = 'active' AND pid = ANY ($4::text::integer[])))
             """);
         var begin = _checkedAt;
-        return new TransactionList(CreateClockQuery(), CreateQuery(end: 0), CreateQuery);
+        return new TransactionList(CreateClockQuery(), CreateQuery(end: 0, followed: []), CreateQuery);
 
-        BatchedQuery<OpenSession> CreateQuery(long end) => new(sql, OpenSession.Read, _capturedAt, begin, end);
+        BatchedQuery<OpenSession> CreateQuery(long end, IEnumerable<int> followed) =>
+            new(sql, OpenSession.Read, _capturedAt, begin, end, $"{{{string.Join(',', followed)}}}");
     }
 
     /// <summary>
@@ -76,7 +82,10 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
         while (sessions.Exists(session => !session.IsOld && (session.HasWritten || ofTest.GetValueOrDefault(session.Pid) == true)))
         {
             await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            sessions = await client.QueryAsync(list.Repeat(_checkedAt), cancellationToken).ConfigureAwait(false);
+
+            // Each statement of a batch begins anew, as do those of an application that is always busy.
+            var batches = sessions.Select(session => session.Pid).Where(pid => !sharesPools && ofTest.GetValueOrDefault(pid) == true);
+            sessions = await client.QueryAsync(list.Repeat(_checkedAt, batches), cancellationToken).ConfigureAwait(false);
         }
 
         // Such a connection is as old as the application, but a transaction that has written and then stands still was forgotten.
@@ -89,7 +98,9 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
         {
             var statement = string.Create(CultureInfo.InvariantCulture, $"SELECT pg_terminate_backend({session.Pid}, 5000)");
             await client.ExecuteAsync([statement], cancellationToken).ConfigureAwait(false);
-            note("a transaction that the test left open was rolled back");
+            note(session.IsIdle
+                ? "a transaction that the test left open was rolled back"
+                : "a statement that the test left running was ended");
         }
 
         return sessions.Exists(session => session.HasWritten && ofTest.GetValueOrDefault(session.Pid) is null)
@@ -106,9 +117,9 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
 /// <summary>The transactions that began between the last reset and a time of the server, and are still open.</summary>
 /// <param name="Clock">Returns that time.</param>
 /// <param name="Sessions">Returns their sessions.</param>
-/// <param name="Repeat">Takes that time, and creates a query for those that are open later.</param>
+/// <param name="Repeat">Creates a query for those that are open later, from that time and the sessions to follow while busy.</param>
 internal sealed record TransactionList(
-    BatchedQuery<long> Clock, BatchedQuery<OpenSession> Sessions, Func<long, BatchedQuery<OpenSession>> Repeat)
+    BatchedQuery<long> Clock, BatchedQuery<OpenSession> Sessions, Func<long, IEnumerable<int>, BatchedQuery<OpenSession>> Repeat)
 {
     public bool IsEmpty => Sessions.Rows.Count == 0;
 }

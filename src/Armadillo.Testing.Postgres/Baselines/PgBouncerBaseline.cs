@@ -4,9 +4,11 @@ using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
 
-/// <summary>What a test can change on PgBouncer's console: settings, and databases that are paused or disabled.</summary>
+/// <summary>What a test can leave in PgBouncer: settings, databases that are paused or disabled, and the state of sessions.</summary>
 internal sealed class PgBouncerBaseline(Topology topology, Instance instance, PgBouncerConsole console) : ServerBaseline(topology, instance)
 {
+    private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(5);
+
     private readonly PgBouncerDatabases _databases = new(instance, console);
     private IReadOnlyList<string> _state = [];
     private object? _run;
@@ -30,9 +32,13 @@ internal sealed class PgBouncerBaseline(Topology topology, Instance instance, Pg
             NpgsqlConnection.ClearAllPools();
         }
 
-        return (await DumpAsync(cancellationToken).ConfigureAwait(false)).Except(_state).FirstOrDefault() is { } change
-            ? $"the test left {change}"
-            : null;
+        if ((await DumpAsync(cancellationToken).ConfigureAwait(false)).Except(_state).FirstOrDefault() is { } change)
+        {
+            return $"the test left {change}";
+        }
+
+        await EndSessionsAsync(cancellationToken).ConfigureAwait(false);
+        return null;
     }
 
     /// <summary>Returns the clients that are connected now.</summary>
@@ -83,6 +89,23 @@ internal sealed class PgBouncerBaseline(Topology topology, Instance instance, Pg
             .. databases,
             .. console.IsPausedAsWhole ? ["all databases paused"] : Array.Empty<string>(),
         ];
+    }
+
+    /// <summary>Keeps what a client has left in a session, such as a <c>SET</c>, from the next test. Clients stay connected.</summary>
+    private async Task EndSessionsAsync(CancellationToken cancellationToken)
+    {
+        // RECONNECT would abort a login to the server, and PgBouncer refuses clients for a while after that.
+        var servers = await console.ExecuteAsync("SHOW SERVERS", cancellationToken).ConfigureAwait(false);
+        while (servers.Any(server => server["state"] == "new"))
+        {
+            await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            servers = await console.ExecuteAsync("SHOW SERVERS", cancellationToken).ConfigureAwait(false);
+        }
+
+        if (servers.Any(server => server["close_needed"] == "0"))
+        {
+            await console.ExecuteAsync("RECONNECT", cancellationToken).ConfigureAwait(false);
+        }
     }
 }
 

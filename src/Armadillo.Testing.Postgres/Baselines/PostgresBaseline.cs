@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Replication;
 using Npgsql;
@@ -36,6 +37,13 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     private List<(string Kind, string Item)> _unloggedState = [];
     private UnloggedTemplateRows? _templateRows;
     private object? _run;
+    private bool _hasLogicalSlots;
+
+    /// <summary>The location of a tablespace that the snapshot lacks; null when there is none.</summary>
+    private string? _unsavedTablespace;
+
+    /// <summary>The name of the directory that the server creates in the location of a tablespace.</summary>
+    private string _tablespaceDirectory = "";
 
     /// <summary>Whether the latest new objects were databases or roles, which no setting keeps.</summary>
     private bool _hasChangedServer;
@@ -138,6 +146,10 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _unloggedState = await ReadServerStateAsync(cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(cancellationToken).ConfigureAwait(false);
         WarnOfRisks();
+
+        // The consumer of a checkpoint may still need what the test has written before it.
+        _hasLogicalSlots = !HasOnlyFastPath && LogicalSlots.MayExist(Instance, server.Spec.Settings)
+            && await ListLogicalSlotsAsync(cancellationToken).ConfigureAwait(false) is [_, ..];
         _endedSessions = await EndedSessions.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
 
         // This also flushes the log, so that the snapshot has everything that was just read.
@@ -156,8 +168,18 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             return $"the test restarted it, so {stopped.Instance.Name} may have diverged";
         }
 
-        return await TryResetDataAsync(cancellationToken).ConfigureAwait(false)
-            ?? await FindLaggingReplicaAsync(cancellationToken).ConfigureAwait(false);
+        if (await TryResetDataAsync(cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            return reason;
+        }
+
+        if (_hasLogicalSlots)
+        {
+            var slots = await ListLogicalSlotsAsync(cancellationToken).ConfigureAwait(false);
+            await LogicalSlots.SkipChangesAsync(server.Access, slots, cancellationToken).ConfigureAwait(false);
+        }
+
+        return await FindLaggingReplicaAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public override async Task RestoreAsync(CancellationToken cancellationToken)
@@ -302,11 +324,26 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     protected virtual Task<List<(string Kind, string Item)>> ReadServerStateAsync(CancellationToken cancellationToken) =>
         _unloggedReader.ReadAsync(cancellationToken);
 
-    protected virtual Task SaveSnapshotAsync(CancellationToken cancellationToken) =>
-        SaveDataDirectoryAsync(["postmaster.pid"], cancellationToken);
+    protected virtual async Task SaveSnapshotAsync(CancellationToken cancellationToken)
+    {
+        _unsavedTablespace = Tablespaces.FindOutside(Instance).FirstOrDefault();
+        _tablespaceDirectory = await Tablespaces.ReadDirectoryNameAsync(Client, cancellationToken).ConfigureAwait(false);
+        await SaveDataDirectoryAsync(["postmaster.pid"], cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Brings back all databases with their OIDs and files. It ends their sessions.</summary>
-    protected virtual Task RestoreSnapshotAsync(CancellationToken cancellationToken) => base.RestoreAsync(cancellationToken);
+    protected virtual async Task RestoreSnapshotAsync(CancellationToken cancellationToken)
+    {
+        if (_unsavedTablespace is not null)
+        {
+            throw new InvalidOperationException($"{Instance.Name} has a tablespace in '{_unsavedTablespace}'. {Tablespaces.Remedy}");
+        }
+
+        // The paths of a container are not those of this machine.
+        var ofTest = Instance.Plan.Spec.Container is null ? Tablespaces.FindOutside(Instance) : [];
+        await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        Tablespaces.DeleteFiles(ofTest, _tablespaceDirectory);
+    }
 
     private static async Task RememberSequencesAsync(DatabaseBaseline database, CancellationToken cancellationToken)
     {
@@ -412,6 +449,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             NoteDisconnection(note);
         }
     }
+
+    private Task<List<LogicalSlot>> ListLogicalSlotsAsync(CancellationToken cancellationToken) =>
+        LogicalSlots.ListAsync(Client, _databases.Select(database => database.Id), cancellationToken);
 
     private Task<ServerCheck> CheckAsync(CancellationToken cancellationToken) => ServerCheck.RunAsync(
         Client,

@@ -32,6 +32,9 @@ internal sealed class DataDirectory(
     private string? _unmigratedKey;
     private string? _migratedKey;
 
+    /// <summary>Whether later runs cannot use the result of the migrations, because one of them is code.</summary>
+    public required bool IsForThisRun { get; init; }
+
     /// <summary>Whether the data contains the result of the migrations.</summary>
     public bool IsMigrated { get; private set; }
 
@@ -67,7 +70,7 @@ internal sealed class DataDirectory(
 
     /// <summary>Keeps the result of the migrations. The server must have stopped.</summary>
     public Task StoreAsync(InstanceDirectories directories, string password, CancellationToken cancellationToken) =>
-        StoreAsync(_migratedKey!, directories, password, cancellationToken);
+        StoreAsync(_migratedKey!, directories, password, IsForThisRun, cancellationToken);
 
     private async Task<string> InitializeAsync(PostgresInstallation programs, InstanceDirectories directories, CancellationToken cancellationToken)
     {
@@ -91,15 +94,18 @@ internal sealed class DataDirectory(
         }
 
         File.Delete(passwordFile);
-        await StoreAsync(_unmigratedKey!, directories, password, cancellationToken).ConfigureAwait(false);
+        await StoreAsync(_unmigratedKey!, directories, password, isForThisRun: false, cancellationToken).ConfigureAwait(false);
         return password;
     }
 
-    private async Task StoreAsync(string key, InstanceDirectories directories, string password, CancellationToken cancellationToken)
+    private async Task StoreAsync(
+        string key, InstanceDirectories directories, string password, bool isForThisRun, CancellationToken cancellationToken)
     {
         try
         {
-            await _cache.StoreAsync(key, directories.Data, password, cancellationToken).ConfigureAwait(false);
+            await (isForThisRun
+                ? _cache.StoreForThisRunAsync(key, directories.Data, password, cancellationToken)
+                : _cache.StoreAsync(key, directories.Data, password, cancellationToken)).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

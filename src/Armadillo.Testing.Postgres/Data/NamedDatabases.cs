@@ -29,6 +29,11 @@ internal static partial class NamedDatabases
             return $"\nDo not name the template in cron.database_name. {CronRemedy}";
         }
 
+        if (error.Contains("already in use as a tablespace", StringComparison.Ordinal))
+        {
+            return $"\nEach server runs the migrations, and needs a location of its own. {Tablespaces.Remedy}";
+        }
+
         return NameError().IsMatch(error) ? $"\n{Remedy}" : "";
     }
 

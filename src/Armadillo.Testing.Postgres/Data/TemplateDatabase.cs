@@ -23,8 +23,7 @@ internal static class TemplateDatabase
         var applicationUser = access.Names.ApplicationUser;
         var names = PostgresNames.Create(database: null, access.Names.User) with { ApplicationUser = applicationUser };
         access = access with { Names = names, TestPassword = access.DerivedPassword };
-        var migrated = await MigrateWithRolesAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
-        access = access with { Names = names with { Template = migrated } };
+        await MigrateWithRolesAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
         if (plan.Migrations.Count > 0)
         {
             await NamedDatabases.ThrowIfTablesAreElsewhereAsync(access, cancellationToken).ConfigureAwait(false);
@@ -34,11 +33,6 @@ internal static class TemplateDatabase
         var grantedRoles = applicationUser is null ? "rolname !~ '^pg_'" : "false";
         var grantRoles = RoleMemberships.BuildStatement(access, grantedRoles, plan.InheritsRoles, isExistingServer: false);
         await CompleteAsync(access, grantRoles, "file_copy", cancellationToken).ConfigureAwait(false);
-        if (migrated != names.Template)
-        {
-            await access.AdministerAsync(cancellationToken, $"ALTER DATABASE {migrated} RENAME TO {names.Template}").ConfigureAwait(false);
-        }
-
         var isLocal = DataDirectory.IsOnThisMachine(server.Directories);
         if (!data.CanStore || (!isLocal && !await HasAlteredSystemAsync(access, cancellationToken).ConfigureAwait(false)))
         {
@@ -46,7 +40,7 @@ internal static class TemplateDatabase
         }
 
         var stop = await server.StopAsync(cancellationToken).ConfigureAwait(false);
-        if (stop.IsClean && isLocal)
+        if (stop.IsClean && isLocal && Tablespaces.FindOutside(server) is [])
         {
             await data.StoreAsync(server.Directories, access.SuperuserPassword, cancellationToken).ConfigureAwait(false);
         }
@@ -128,20 +122,14 @@ internal static class TemplateDatabase
         await access.AdministerAsync(cancellationToken, [terminate, .. access.BuildCloneStatements(1, strategy)]).ConfigureAwait(false);
     }
 
-    /// <returns>The name of the migrated database.</returns>
-    private static async Task<string> MigrateWithRolesAsync(
+    private static Task MigrateWithRolesAsync(
         MigrationPlan plan, PostgresAccess access, Instance server, CancellationToken cancellationToken)
     {
-        if (access.Names.ApplicationUser is not { } applicationUser)
-        {
-            await CreateAndMigrateAsync(access).ConfigureAwait(false);
-            return access.Names.Template;
-        }
+        return access.Names.ApplicationUser is { } applicationUser
+            ? new ApplicationRole(access, applicationUser).MigrateAsync(CreateAndMigrateAsync, plan.Migrations, server, cancellationToken)
+            : CreateAndMigrateAsync();
 
-        var role = new ApplicationRole(access, applicationUser);
-        return await role.MigrateAsync(CreateAndMigrateAsync, plan.Migrations, server, cancellationToken).ConfigureAwait(false);
-
-        async Task CreateAndMigrateAsync(PostgresAccess migrationAccess)
+        async Task CreateAndMigrateAsync()
         {
             // As in most containers for development, migrations may create roles and extensions. Tests may create databases, as
             // EnsureCreated() does.
@@ -149,8 +137,8 @@ internal static class TemplateDatabase
             await access.AdministerAsync(
                 cancellationToken,
                 $"CREATE ROLE {user} LOGIN SUPERUSER CREATEDB PASSWORD '{access.TestPassword}'",
-                $"CREATE DATABASE {migrationAccess.Names.Template} OWNER {user}").ConfigureAwait(false);
-            await MigrateAsync(plan, migrationAccess, server, cancellationToken).ConfigureAwait(false);
+                $"CREATE DATABASE {access.Names.Template} OWNER {user}").ConfigureAwait(false);
+            await MigrateAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -31,6 +31,35 @@ internal static partial class LogicalSlots
         END $$
         """);
 
+    /// <summary>Returns the permanent slots of the databases with the given OIDs.</summary>
+    public static Task<List<LogicalSlot>> ListAsync(
+        SuperuserClient client, IEnumerable<uint> databases, CancellationToken cancellationToken) => client.QueryAsync(
+        $"""
+        SELECT database::text, slot_name::text, NOT active AND confirmed_flush_lsn < pg_current_wal_insert_lsn() FROM pg_replication_slots
+        WHERE NOT temporary AND confirmed_flush_lsn IS NOT NULL AND datoid = ANY (ARRAY[{string.Join(", ", databases)}]::oid[])
+        """,
+        row => new LogicalSlot(row.GetString(0), row.GetString(1), row.GetBoolean(2)),
+        cancellationToken);
+
+    /// <summary>Moves the slots that have no consumer to the end of the log.</summary>
+    public static async Task SkipChangesAsync(PostgresAccess access, List<LogicalSlot> slots, CancellationToken cancellationToken)
+    {
+        // A slot advances only as far as the log is flushed, which the commit of the message ensures.
+        const string Flush = "SET synchronous_commit = local; SELECT pg_logical_emit_message(true, 'armadillo', '')";
+        foreach (var slot in slots.Where(slot => slot.IsBehind))
+        {
+            var advance = $"SELECT pg_replication_slot_advance({SqlText.Literal(slot.Name)}, pg_current_wal_flush_lsn())";
+            try
+            {
+                await access.ExecuteAsync(slot.Database, cancellationToken, Flush, advance).ConfigureAwait(false);
+            }
+            catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.ObjectInUse)
+            {
+                // A consumer has taken it meanwhile.
+            }
+        }
+    }
+
     /// <summary>Ends the consumers of a used database and drops its slots, so that the next test can use their names.</summary>
     public static async Task DropAsync(SuperuserClient client, string database)
     {
@@ -70,3 +99,9 @@ internal static partial class LogicalSlots
             """);
     }
 }
+
+/// <summary>A logical replication slot.</summary>
+/// <param name="Database">The name of its database.</param>
+/// <param name="Name">Its name.</param>
+/// <param name="IsBehind">Whether it may hold changes, and has no consumer.</param>
+internal sealed record LogicalSlot(string Database, string Name, bool IsBehind);

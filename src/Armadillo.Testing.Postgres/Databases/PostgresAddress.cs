@@ -42,14 +42,6 @@ internal sealed class PostgresAddress
         return new PostgresAddress(options);
     }
 
-    /// <summary>Returns the same address with other connection strings, for which Npgsql has no pools and knows no types yet.</summary>
-    public PostgresAddress WithApplicationName(string name) => new(new NpgsqlConnectionStringBuilder(_options?.ConnectionString)
-    {
-        Host = Host,
-        SslMode = _options?.SslMode ?? SslMode.Disable,
-        ApplicationName = name,
-    });
-
     public NpgsqlConnectionStringBuilder CreateBuilder(int port, string database, string user, string password)
     {
         var builder = new NpgsqlConnectionStringBuilder(_options?.ConnectionString)

@@ -17,7 +17,7 @@ internal static partial class CacheRules
     /// <summary>Whether new rows may get the time by default, for example <c>created_at timestamptz DEFAULT now()</c>.</summary>
     public static bool HasTimeAsDefault(string sql) => DefaultValue().IsMatch(sql);
 
-    /// <summary>Rows with default values such as <c>now()</c>, and code, may contain the date. They are made anew each day.</summary>
+    /// <summary>Rows with default values such as <c>now()</c> may contain the date. They are made anew each day.</summary>
     public static string Today => TimeProvider.System.GetLocalNow().ToString("yyyy-MM-dd zzz", CultureInfo.InvariantCulture);
 
     /// <summary>

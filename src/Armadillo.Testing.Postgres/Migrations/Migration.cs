@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Armadillo.Testing.Kits;
@@ -10,16 +9,11 @@ using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Postgres;
 
-/// <summary>A migration as PostgreSQL runs it. Later runs reuse the result until a migration, a setting or the server changes.</summary>
+/// <summary>A migration as PostgreSQL runs it. Later starts reuse the result until a migration, a setting or the server changes.</summary>
 internal sealed class Migration
 {
-    /// <summary>Changes when a build has changed a file beside the test assembly. Migration code may depend on any of them.</summary>
-    private static readonly Lazy<string> _buildFingerprint = new(static () => Hash(
-        new DirectoryInfo(AppContext.BaseDirectory)
-            .EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true, IgnoreInaccessible = true })
-            .Where(file => file.Extension is not (".log" or ".trx" or ".tmp") && !file.Name.EndsWith(".failure.zip", StringComparison.Ordinal))
-            .Select(file => string.Create(CultureInfo.InvariantCulture, $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks}"))
-            .Order(StringComparer.Ordinal)));
+    /// <summary>Code may read the clock, variables and static fields, so no other run can use its result.</summary>
+    private static readonly string _runId = Guid.NewGuid().ToString("N");
 
     private static readonly ConditionalWeakTable<SqlMigration, Migration> _bySource = [];
 
@@ -35,7 +29,7 @@ internal sealed class Migration
         Code = source.Code;
         FolderMigration = source.FolderMigration;
         _path = source.FilePath is { } path ? Path.GetFullPath(path, AppContext.BaseDirectory) : null;
-        Content = source.Sql ?? Path.GetFileName(_path) ?? $"{Name}\n{_buildFingerprint.Value}\n{CacheRules.Today}";
+        Content = source.Sql ?? Path.GetFileName(_path) ?? $"{Name}\n{_runId}";
     }
 
     /// <summary>The name that messages use.</summary>
@@ -47,7 +41,7 @@ internal sealed class Migration
     /// <summary>The file that <c>psql</c> runs; <see langword="null"/> for SQL from code.</summary>
     public string? FilePath => _path;
 
-    /// <summary>The SQL text; the name of a file; for code, the build and the day.</summary>
+    /// <summary>The SQL text; the name of a file; for code, the run.</summary>
     public string Content { get; }
 
     /// <summary>What runs of the file, if it comes from a folder.</summary>

@@ -10,27 +10,22 @@ namespace Armadillo.Testing.Postgres.Roles;
 /// </remarks>
 internal sealed class ApplicationRole(PostgresAccess access, string name)
 {
-    /// <summary>
-    /// EF Core remembers its HiLo blocks by the name of the database. With the first name, a seed would take IDs that the new sequence has
-    /// not handed out.
-    /// </summary>
-    private const string SecondRunSuffix = "_again";
-
-    /// <summary>Runs the migrations, and repeats them with the role if they have not created it.</summary>
+    /// <summary>Runs the migrations. If they have not created the role, SQL is repeated with it.</summary>
     /// <param name="migrateAsync">Creates the owner and the template, and runs the migrations.</param>
     /// <param name="migrations">The migrations.</param>
     /// <param name="server">The server.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    /// <returns>The name of the migrated database.</returns>
-    public async Task<string> MigrateAsync(
-        Func<PostgresAccess, Task> migrateAsync, IReadOnlyList<Migration> migrations, Instance server, CancellationToken cancellationToken)
+    /// <exception cref="MigrationException">They have failed, or code would have to run twice.</exception>
+    public async Task MigrateAsync(
+        Func<Task> migrateAsync, IReadOnlyList<Migration> migrations, Instance server, CancellationToken cancellationToken)
     {
+        var hasCode = migrations.Any(migration => migration.Code is not null);
         MigrationException? firstFailure = null;
         try
         {
-            await migrateAsync(access).ConfigureAwait(false);
+            await migrateAsync().ConfigureAwait(false);
         }
-        catch (MigrationException e)
+        catch (MigrationException e) when (!hasCode || e.Message.Contains($"\"{name}\"", StringComparison.Ordinal))
         {
             firstFailure = e;
             if (await ExistsAsync(cancellationToken).ConfigureAwait(false))
@@ -41,60 +36,36 @@ internal sealed class ApplicationRole(PostgresAccess access, string name)
 
         if (await ExistsAsync(cancellationToken).ConfigureAwait(false))
         {
-            return access.Names.Template;
+            return;
         }
 
-        var hasCode = migrations.Any(migration => migration.Code is not null);
-        var template = hasCode && !await IsTemplateNamedInSettingsAsync(cancellationToken).ConfigureAwait(false)
-            ? access.Names.Template + SecondRunSuffix
-            : access.Names.Template;
+        if (hasCode)
+        {
+            // Code may keep state in the process, such as a counter, so a second run would have another result.
+            var problem = $"No migration has created the role {name} of {nameof(PostgresSpec.ApplicationUser)}. "
+                + $"Begin the Migrations with SqlMigration.FromSql({QuoteCreation()}).";
+            throw new MigrationException(firstFailure is null ? problem : $"{firstFailure.Message}\n{problem}", firstFailure);
+        }
+
         server.AddNote(new Note($"no migration has created the role {name}, so they run again with it"));
         await UndoMigrationsAsync(cancellationToken).ConfigureAwait(false);
         await access.AdministerAsync(cancellationToken, $"CREATE ROLE {PostgresAccess.Quote(name)} LOGIN").ConfigureAwait(false);
         try
         {
-            await RepeatAsync("second run").ConfigureAwait(false);
-        }
-        catch (MigrationException e) when (template != access.Names.Template && NamesFirstTemplate(e))
-        {
-            // The code has kept the address of the first run.
-            template = access.Names.Template;
-            await UndoMigrationsAsync(cancellationToken).ConfigureAwait(false);
-            await RepeatAsync("third run").ConfigureAwait(false);
+            await migrateAsync().ConfigureAwait(false);
         }
         catch (MigrationException e) when (firstFailure is not null && RoleHints.SaysThatRoleExists(e.Message, name))
         {
             // They do create the role, and the first failure has prevented that or rolled it back.
             throw firstFailure;
         }
-
-        if (hasCode)
-        {
-            server.WarnOnce($"no migration creates the role {name}, so all have run again. Code that keeps state in the process may then "
-                + $"seed other values than in one run. Begin the Migrations with SqlMigration.FromSql({QuoteCreation()}).");
-        }
-
-        return template;
-
-        // With the first connection string, code migrations would get closed connections and the type OIDs of the dropped template.
-        Task RepeatAsync(string run) => migrateAsync(
-            access with { Address = access.Address.WithApplicationName(run), Names = access.Names with { Template = template } });
     }
-
-    private bool NamesFirstTemplate(Exception? failure) => failure is not null
-        && (failure.Message.Contains($"\"{access.Names.Template}\"", StringComparison.Ordinal)
-            || NamesFirstTemplate(failure.InnerException));
 
     private string QuoteCreation()
     {
         var isPlain = name.All(character => char.IsAsciiLetterLower(character) || char.IsAsciiDigit(character) || character == '_');
         return $"\"CREATE ROLE {(isPlain ? name : PostgresAccess.Quote(name).Replace("\"", "\\\"", StringComparison.Ordinal))}\"";
     }
-
-    /// <summary>An extension such as pg_cron can be created only in the database that a setting names.</summary>
-    private async Task<bool> IsTemplateNamedInSettingsAsync(CancellationToken cancellationToken) =>
-        await QueryAsync($"SELECT name FROM pg_settings WHERE strpos(setting, '{access.Names.Template}') > 0", cancellationToken)
-            .ConfigureAwait(false) is not [];
 
     private async Task<bool> ExistsAsync(CancellationToken cancellationToken) =>
         await QueryAsync($"SELECT rolname::text FROM pg_roles WHERE rolname = {SqlText.Literal(name)}", cancellationToken)
@@ -127,9 +98,6 @@ internal sealed class ApplicationRole(PostgresAccess access, string name)
             """,
             cancellationToken).ConfigureAwait(false);
         await access.AdministerAsync(cancellationToken, [.. others, $"DROP ROLE {roles}"]).ConfigureAwait(false);
-
-        // A migration may have composed a connection string of its own.
-        NpgsqlVersions.ClearPoolsOf([access.Port]);
     }
 
     private Task<List<string>> QueryAsync(string query, CancellationToken cancellationToken) =>

@@ -4,6 +4,7 @@ using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Pooling;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Replication;
+using Armadillo.Testing.Postgres.Roles;
 using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.Postgres;
@@ -12,9 +13,10 @@ namespace Armadillo.Testing.Postgres;
 /// <remarks>
 /// <para>After a slow reset, the kit empties all of Npgsql's pools for this server.</para>
 /// <para>
-/// The reset waits up to 1 s for transactions that began during the test. A transaction of an application in the test process is rolled
-/// back if it has written data and is now idle, because tests use the same connection pool. Any other transaction of an application may
-/// stay open. The first reset after its commit removes its rows and resets the sequences that it used.
+/// The reset waits up to 1 s for transactions and statements that began during the test, and then ends those of the test.
+/// A transaction of an application in the test process is rolled back if it has written data and is now idle, because tests use the same
+/// connection pool. Any other transaction of an application may stay open. The first reset after its commit removes its rows and resets the
+/// sequences that it used.
 /// </para>
 /// <para>
 /// The fast reset reads the write-ahead log with <c>pg_walinspect</c>. Without that contrib module it scans all tables after each test.
@@ -29,7 +31,7 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     /// <summary>The databases from <see cref="CreateDatabaseAsync"/> with the test or other code that asked for each.</summary>
     private readonly List<(TestDatabase Database, string? Test, ResourceOwner? Owner)> _createdDatabases = [];
 
-    private readonly ConcurrentDictionary<TestDatabase, bool> _databasesOfParallelTests = [];
+    private readonly ConcurrentDictionary<TestDatabase, RoleSettings> _databasesOfParallelTests = [];
     private readonly DroppedOptions? _droppedOptions;
     private TestDatabase? _exclusiveDatabase;
     private bool _hasHandedOutDatabase;
@@ -237,8 +239,9 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     {
         if (Topology.IsShared())
         {
+            var settings = await RoleSettings.ReadAsync(SuperuserClient, cancellationToken).ConfigureAwait(false);
             var database = await TakeFromQueueAsync(cancellationToken).ConfigureAwait(false);
-            _databasesOfParallelTests[database] = true;
+            _databasesOfParallelTests[database] = settings;
             return database;
         }
 
@@ -257,10 +260,16 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
         return _exclusiveDatabase is { IsReturned: false } database ? created.Append(database) : created;
     }
 
-    internal Task ReturnDatabaseAsync(TestDatabase database)
+    /// <exception cref="InvalidOperationException">The test has changed what it shares with others.</exception>
+    internal async Task ReturnDatabaseAsync(TestDatabase database)
     {
-        _databasesOfParallelTests.TryRemove(database, out _);
-        return database == Queue.MainDatabase ? Task.CompletedTask : database.DisposeAsync().AsTask();
+        _databasesOfParallelTests.TryRemove(database, out var settings);
+        if (database != Queue.MainDatabase)
+        {
+            await database.DisposeAsync().ConfigureAwait(false);
+        }
+
+        await (settings?.ThrowIfChangedAsync(SuperuserClient) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     /// <summary>Returns the names of the databases of those tests that run beside one which has a database of its own.</summary>

@@ -100,7 +100,10 @@ internal static partial class PostgresTopologyBuilder
             migrationInputs = ["owns dumps", .. migrationInputs];
         }
 
-        var data = new DataDirectory(installation, user, spec.Locale, spec.Names.Superuser, spec.CacheDirectory, migrationInputs);
+        var data = new DataDirectory(installation, user, spec.Locale, spec.Names.Superuser, spec.CacheDirectory, migrationInputs)
+        {
+            IsForThisRun = spec.Steps.Any(migration => migration.Code is not null),
+        };
         var server = BuildServer(spec, installation, user, data);
         var topology = new TopologySpec
         {

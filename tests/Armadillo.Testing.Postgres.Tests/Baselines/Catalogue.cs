@@ -164,6 +164,7 @@ public class Catalogue : SystemFixture
         Fast("SELECT nextval('blocks')") with { MayLeaveNoTrace = true },
         Fast("CREATE TABLE passing (id serial PRIMARY KEY); DROP TABLE passing; ANALYZE\n\nVACUUM FULL parent")
             with { MayLeaveNoTrace = true },
+        new("a procedure that keeps committing", LeaveProcedureAsync) { IsFast = true },
         new("a test database", static (server, _, token) => server.CreateDatabaseAsync(token)) { IsFast = true, MayLeaveNoTrace = true },
         new("an instance", static (server, random, token) => server.Instances.CreateAsync($"i{random.Next()}", token)) { IsFast = true },
         new("a deleted instance", static (server, _, token) => server.Instances.All[0].DeleteAsync(token)),
@@ -185,6 +186,17 @@ public class Catalogue : SystemFixture
         var server = GetServer<PostgresServer>();
         await server.Instances.CreateAsync("second", cancellationToken);
         await RunAsync(server, "CREATE TABLE notes (text text); INSERT INTO notes VALUES ('seed')", "postgres", cancellationToken);
+    }
+
+    private static async Task LeaveProcedureAsync(PostgresServer server, Random random, CancellationToken cancellationToken)
+    {
+        const string Loop = "DO $$ BEGIN LOOP INSERT INTO child VALUES (-1); COMMIT; PERFORM pg_sleep(0.02); END LOOP; END $$";
+        const string Sleepers = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+        var running = Record.ExceptionAsync(() => RunAsync(server, Loop, "test_1", CancellationToken.None));
+        while (!running.IsCompleted && await server.SuperuserClient.QueryAsync(Sleepers, static _ => 1, cancellationToken) is [])
+        {
+            await Task.Yield();
+        }
     }
 
     /// <summary>Checks for each definition that the checksums notice it, on which the choice of the slow path rests.</summary>

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
+using Npgsql;
 using Npgsql.Replication;
 using Npgsql.Replication.TestDecoding;
 
@@ -25,11 +26,12 @@ public sealed class LogicalReplicationTests : ServerTestBase
     public LogicalReplicationTests() => ResourceOwner.ForSetUp().Enter();
 
     [Fact]
-    public Task A_consumer_sees_only_touched_rows_and_the_table_keeps_its_order() => AssertOnlyTouchedRowsAsync(_spec);
+    public Task A_consumer_sees_only_touched_rows_an_unused_slot_none_and_the_table_keeps_its_order() =>
+        AssertOnlyTouchedRowsAsync(_spec);
 
     [Fact]
     [Needs("newest-postgres")]
-    [MatrixOnly(nameof(A_consumer_sees_only_touched_rows_and_the_table_keeps_its_order))]
+    [MatrixOnly(nameof(A_consumer_sees_only_touched_rows_an_unused_slot_none_and_the_table_keeps_its_order))]
     public Task The_same_holds_on_the_newest_server() =>
         AssertOnlyTouchedRowsAsync(_spec with { Executable = Prerequisites.NewestPostgresServer });
 
@@ -111,15 +113,19 @@ public sealed class LogicalReplicationTests : ServerTestBase
         const string Order = $"SELECT string_agg(id::text, ' ') FROM {Table}";
         var order = "";
         await tests.RunAsync(async () => order = await tests.Fixture.QueryAsync(Order));
+
+        // A temporary slot belongs to its session, so the reset takes it for one that has a consumer.
+        await using var consumer = new NpgsqlConnection($"{tests.Fixture.ConnectionString};Pooling=false");
+        await consumer.OpenAsync();
+        const string Hold = "SELECT pg_create_logical_replication_slot('held', 'test_decoding', true)::text";
+        await RunningApplicationTests.Shop.RunAsync(consumer, Hold);
         foreach (var (sql, changes) in rounds)
         {
             Assert.DoesNotContain("restored", await tests.RunAsync(() => tests.Fixture.QueryAsync(sql)), StringComparison.Ordinal);
             await tests.RunAsync(async () =>
             {
-                Assert.Equal(changes, await tests.Fixture.QueryAsync("""
-                    SELECT string_agg(array_to_string(regexp_match(data, ': (\w+): id.integer.:(\d+)'), ' '), ', ')
-                    FROM pg_logical_slot_get_changes('relay', NULL, NULL)
-                    """));
+                Assert.Equal(changes, await ReadChangesAsync("held"));
+                Assert.Equal("", await ReadChangesAsync("relay"));
                 Assert.Equal(order, await tests.Fixture.QueryAsync(Order));
             });
         }
@@ -127,5 +133,10 @@ public sealed class LogicalReplicationTests : ServerTestBase
         // Equal rows keep their order too.
         await tests.RunAsync(() => tests.Fixture.QueryAsync("DELETE FROM t WHERE n = 2"));
         await tests.RunAsync(async () => Assert.Equal("{1,2,1}", await tests.Fixture.QueryAsync("SELECT ARRAY(TABLE t)::text")));
+
+        Task<string> ReadChangesAsync(string slot) => RunningApplicationTests.Shop.RunAsync(consumer, $"""
+            SELECT string_agg(array_to_string(regexp_match(data, ': (\w+): id.integer.:(\d+)'), ' '), ', ')
+            FROM pg_logical_slot_get_changes('{slot}', NULL, NULL)
+            """);
     }
 }

@@ -16,6 +16,7 @@ public sealed class PostgresConformanceTests(ITestOutputHelper output)
             Changes = Catalogue.Changes,
             Rounds = ResetRounds.Or(1),
             FaultShare = Matrix.Choose(usual: 1, inMatrix: 0.3),
+            CrashDuringReset = true,
             Log = output.WriteLine,
         };
 

@@ -253,6 +253,35 @@ public sealed class RunningApplicationTests :
     }
 
     [Fact]
+    public async Task No_test_inherits_a_session_behind_PgBouncer_and_its_clients_stay_connected()
+    {
+        await _restarted.RunAsync(static () => { });
+        await using var client = new NpgsqlConnection($"{_restarted.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false");
+        await client.OpenAsync();
+
+        await _restarted.RunAsync(() => Shop.RunAsync(client, "SET app.tenant = 'north'"));
+
+        await _restarted.RunAsync(async () => Assert.Equal("", await Shop.RunAsync(client, "SELECT current_setting('app.tenant', true)")));
+    }
+
+    [Fact]
+    public async Task A_batch_that_commits_between_its_statements_ends_with_its_test()
+    {
+        var batch = string.Concat(Enumerable.Repeat("BEGIN; INSERT INTO users VALUES (DEFAULT, ''); COMMIT; SELECT pg_sleep(0.1);", 600));
+        Task<Exception?> running = null!;
+
+        var output = await _restarted.RunAsync(async () =>
+        {
+            running = Record.ExceptionAsync(() => _restarted.Fixture.RunAsync(batch));
+            await _restarted.Fixture.Topology.WaitForAsync("the first row", _ => _restarted.Fixture.RunAsync(Users), users => users != "");
+        });
+
+        Assert.Contains("a statement that the test left running was ended", output, StringComparison.Ordinal);
+        Assert.NotNull(await running);
+        await _restarted.RunAsync(async () => Assert.Equal("", await _restarted.Fixture.RunAsync(Users)));
+    }
+
+    [Fact]
     public async Task No_test_gets_a_pooled_connection_to_a_PgBouncer_that_was_restarted()
     {
         await _restarted.RunAsync(static () => { });

@@ -128,8 +128,12 @@ public sealed class MigrationCacheTests : ServerTestBase
 
         await AssertWorksAsync(spec);
 
+        // Only this process has the key of code.
+        var entry = Assert.Single(Directory.GetDirectories(Cache).Except(unmigrated));
+        Assert.Equal($"{Environment.ProcessId}", await File.ReadAllTextAsync(Path.Combine(entry, "process")));
+
         // Git and some caches of build servers do not keep empty directories.
-        Directory.Delete(Path.Combine(Assert.Single(Directory.GetDirectories(Cache).Except(unmigrated)), "data", "pg_notify"));
+        Directory.Delete(Path.Combine(entry, "data", "pg_notify"));
         await AssertWorksAsync(spec);
         await AssertWorksAsync(spec);
         Assert.Equal(2, runs);

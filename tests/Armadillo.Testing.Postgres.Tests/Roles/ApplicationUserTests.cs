@@ -3,7 +3,6 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Recordings;
 using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Tests.Baselines;
-using Microsoft.EntityFrameworkCore;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 
@@ -101,44 +100,19 @@ public sealed class ApplicationUserTests : ServerTestBase
         Assert.Contains("set ApplicationUser", failure.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_second_run_of_a_code_migration_knows_the_new_types_and_reserves_its_own_IDs()
+    [Theory]
+    [InlineData("SELECT")]
+    [InlineData(Grant)]
+    public async Task Code_never_runs_twice_so_a_migration_must_create_the_role(string sql)
     {
-        var seed = SqlMigration.FromCode("tags", async (connectionString, cancellationToken) =>
-        {
-            await using var connection = new NpgsqlConnection(connectionString);
-            await connection.OpenAsync(cancellationToken);
-            await using var insert = new NpgsqlCommand("INSERT INTO tags VALUES ($1)", connection);
-            insert.Parameters.Add(new NpgsqlParameter { Value = new Dictionary<string, string> { ["kind"] = "tea" } });
-            await insert.ExecuteNonQueryAsync(cancellationToken);
-            await using var catalog = new Catalog(connectionString);
-            catalog.AddRange(new Product(), new Product());
-            await catalog.SaveChangesAsync(cancellationToken);
-        });
-        var spec = CreateSpec("""
-            CREATE TABLE tags (pairs hstore); CREATE TABLE "Product" ("Id" int); CREATE SEQUENCE blocks INCREMENT 10
-            """);
+        var runs = 0;
+        var spec = CreateSpec(sql);
+        spec = spec with { Migrations = [SqlMigration.FromCode("count", (_, _) => Task.FromResult(runs++)), .. spec.Migrations] };
 
-        await using var server = await StartAsync(spec with { Extensions = ["hstore"], Migrations = [.. spec.Migrations, seed] });
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(spec));
 
-        Assert.Equal("tea", await QueryAsync(server.OwnerConnectionString, "SELECT pairs -> 'kind' FROM tags"));
-        const string Ids = """SELECT concat(array_agg("Id" ORDER BY "Id"), nextval('blocks')) FROM "Product" """;
-        Assert.Equal("{1,2}11", await QueryAsync(server.OwnerConnectionString, Ids));
-        Assert.Contains("all have run again", SpecFixture.ReadWarnings(server.Topology), StringComparison.Ordinal);
-        await using var copy = await server.CreateDatabaseAsync();
-        Assert.Equal(1, await copy.Owner.ExecuteScalarAsync<long>("SELECT count(*) FROM tags"));
-    }
-
-    [Fact]
-    public async Task A_code_migration_may_keep_the_address_of_its_first_run()
-    {
-        string? kept = null;
-        var seed = SqlMigration.FromCode("seed", (address, _) => QueryAsync(kept ??= $"{address};Pooling=false", "DELETE FROM notes"));
-        var spec = CreateSpec("SELECT");
-
-        await using var server = await StartAsync(spec with { Migrations = [.. spec.Migrations, seed] });
-
-        Assert.Equal(0L, await QueryAsync(server.OwnerConnectionString, Count));
+        Assert.Contains("Begin the Migrations with SqlMigration.FromSql(\"CREATE ROLE", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(1, runs);
     }
 
     [Fact]
@@ -196,18 +170,6 @@ public sealed class ApplicationUserTests : ServerTestBase
         ApplicationUser = "Shop's app",
         Migrations = [SqlMigration.FromSql(Notes), SqlMigration.FromSql(sql)],
     };
-
-    private sealed class Catalog(string connectionString) : DbContext
-    {
-        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder.UseNpgsql(connectionString);
-
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseHiLo("blocks").Entity<Product>();
-    }
-
-    private sealed class Product
-    {
-        public int Id { get; set; }
-    }
 
     [ObserveConnections]
     private sealed class Observed : PostgresFixture;

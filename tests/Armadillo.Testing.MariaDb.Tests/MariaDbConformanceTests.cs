@@ -61,6 +61,7 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         {
             Changes = [.. GetFastChanges(), .. GetSlowChanges()],
             Rounds = ResetRounds.Or(1),
+            CrashDuringReset = true,
             Log = output.WriteLine,
         };
 
@@ -129,6 +130,10 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         Fast("write another database", "SET sql_log_bin = 0; INSERT INTO other.notes VALUES ({n})"),
         Fast("write uncounted", "SET GLOBAL userstat = 0; INSERT INTO parts VALUES ({n}); SET GLOBAL userstat = 1"),
         Fast("run an idempotent migration", "CREATE TABLE IF NOT EXISTS items (id int)") with { MayLeaveNoTrace = true },
+        new("leave a batch running", static (server, _, _) => MariaDbQuery.LeaveBatchAsync(server.ConnectionString, "other.notes"))
+        {
+            IsFast = true,
+        },
         new("leave a transaction open", async (server, _, token) =>
         {
             var connection = new MySqlConnection($"{server.ConnectionString};Pooling=false");

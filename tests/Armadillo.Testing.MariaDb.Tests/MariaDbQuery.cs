@@ -19,6 +19,18 @@ internal static class MariaDbQuery
         return Convert.ToString(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture);
     }
 
+    /// <summary>Starts a batch that keeps adding rows to a table for a minute, and mostly holds no lock.</summary>
+    public static async Task LeaveBatchAsync(string connectionString, string table)
+    {
+        const string Sleepers = "SELECT count(*) FROM information_schema.processlist WHERE state = 'User sleep'";
+        var steps = string.Concat(Enumerable.Repeat($"INSERT INTO {table} VALUES (); DO sleep(0.05);", 1200));
+        var running = Record.ExceptionAsync(() => RunAsync(connectionString, $"SET lock_wait_timeout = 1; {steps}"));
+        while (!running.IsCompleted && await RunAsync(connectionString, Sleepers) == "0")
+        {
+            await Task.Yield();
+        }
+    }
+
     /// <summary>Runs a query with MySqlConnector and with MySql.Data, which must agree.</summary>
     public static async Task<string?> RunWithBothDriversAsync(string connectionString, string sql)
     {

@@ -116,6 +116,10 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
                 {
                     IsFast = true,
                 },
+                new("leave a batch running", static (server, _, _) => MariaDbQuery.LeaveBatchAsync(server.ConnectionString, "unused"))
+                {
+                    IsFast = true,
+                },
                 Change("fire a trigger", "INSERT INTO audit VALUES (1)"),
                 Change("drop a function", "DROP FUNCTION answer"),
                 Change("revoke a privilege", "REVOKE SELECT ON customers FROM reader"),

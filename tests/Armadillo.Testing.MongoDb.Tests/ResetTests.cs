@@ -7,6 +7,8 @@ namespace Armadillo.Testing.MongoDb.Tests;
 
 public sealed class ResetTests(ITestOutputHelper output)
 {
+    private Task<Exception?>? _update;
+
     [Fact]
     [Needs("mongod")]
     [Slow]
@@ -27,6 +29,7 @@ public sealed class ResetTests(ITestOutputHelper output)
                 Fast("{ create: 'view#', viewOn: 'products' }"),
                 Fast("{ configureFailPoint: 'failCommand', mode: 'alwaysOn', data: { failCommands: ['count'], errorCode: 1 } }", "admin"),
                 new("an open transaction", LeaveTransactionAsync) { IsFast = true, MayLeaveNoTrace = true },
+                new("a running update", LeaveUpdateAsync) { IsFast = true, MayLeaveNoTrace = true },
                 Slow("{ drop: 'products' }"),
                 Slow("{ collMod: 'validated', validationLevel: 'off' }"),
                 Slow("{ dropIndexes: 'products', index: '*' }"),
@@ -42,6 +45,8 @@ public sealed class ResetTests(ITestOutputHelper output)
         };
 
         await suite.RunAsync<Seeded>();
+
+        Assert.Contains("interrupted", (await _update!)?.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -56,6 +61,7 @@ public sealed class ResetTests(ITestOutputHelper output)
         ],
         Rounds = 6,
         FaultShare = 0.5,
+        CrashDuringReset = true,
         Log = output.WriteLine,
     }.RunAsync<Seeded>();
 
@@ -97,6 +103,19 @@ public sealed class ResetTests(ITestOutputHelper output)
         session.StartTransaction();
         await client.GetDatabase("test").GetCollection<BsonDocument>("products")
             .InsertOneAsync(session, new("name", random.Next()), cancellationToken: token);
+    }
+
+    private async Task LeaveUpdateAsync(MongoDbServer server, Random random, CancellationToken token)
+    {
+        const string Update = "{ update: 'products', updates: [{ q: { $where: 'sleep(60000) || true' }, u: { $set: { late: true } } }] }";
+        _update = Record.ExceptionAsync(() => RunAsync(server, "test", Update, CancellationToken.None));
+        while (!_update.IsCompleted && await CountUpdatesAsync() == 0)
+        {
+            await Task.Yield();
+        }
+
+        async Task<int> CountUpdatesAsync() =>
+            (await RunAsync(server, "admin", "{ currentOp: 1, op: 'update', ns: 'test.products' }", token))["inprog"].AsBsonArray.Count;
     }
 
     private sealed class OldestSeeded : Seeded

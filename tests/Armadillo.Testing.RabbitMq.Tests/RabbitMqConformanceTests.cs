@@ -56,6 +56,7 @@ public sealed class RabbitMqConformanceTests(ITestOutputHelper output)
 
             // Each restart takes seconds.
             FaultShare = 0.05,
+            CrashDuringReset = Matrix.Choose(usual: false, inMatrix: true),
             Log = output.WriteLine,
         };
 

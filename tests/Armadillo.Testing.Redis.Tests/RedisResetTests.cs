@@ -66,9 +66,11 @@ public sealed class RedisResetTests(ITestOutputHelper output)
                 {
                     IsFast = true,
                 },
+                new("leave a command waiting", LeaveMoveAsync) { IsFast = true },
                 new("become a replica", static (server, _, _) => RunAsync(server, $"REPLICAOF 127.0.0.1 {server.Instance.Access["port"]}")),
             ],
             Rounds = ResetRounds.Or(10),
+            CrashDuringReset = true,
             Log = output.WriteLine,
         };
 
@@ -189,6 +191,17 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     /// <summary>In the commands, <c>#</c> stands for a random number.</summary>
     private static StateChange<RedisServer> Fast(string commands) =>
         new(commands, (server, random, _) => RunAsync(server, commands.Replace("#", $"{random.Next(100, 100_000)}"))) { IsFast = true };
+
+    /// <summary>The command would take an item of the list as soon as the reset has put that back.</summary>
+    private static async Task LeaveMoveAsync(RedisServer server, Random random, CancellationToken cancellationToken)
+    {
+        await RunAsync(server, "DEL list");
+        var move = Record.ExceptionAsync(() => RunAsync(server, "BLMOVE list taken LEFT LEFT 0"));
+        while (!move.IsCompleted && (await server.ExecuteAsync("INFO"))!.Contains("\nblocked_clients:0", StringComparison.Ordinal))
+        {
+            await Task.Yield();
+        }
+    }
 
     private static async Task<string?> RunAsync(RedisServer server, string commands)
     {

@@ -16,6 +16,8 @@ internal sealed class AgencyBaseline(ArangoAgency arango, ArangoServer agent) : 
 
     private IAgency Agency => arango.DirectAgency;
 
+    public override bool CanRepeatFastPath => true;
+
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         _store = await ReadStoreAsync(cancellationToken).ConfigureAwait(false);

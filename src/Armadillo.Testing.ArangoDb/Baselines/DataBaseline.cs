@@ -23,6 +23,9 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     /// <summary>For a transaction that an application has begun during the test.</summary>
     private static readonly TimeSpan _transactionGracePeriod = TimeSpan.FromSeconds(1);
 
+    /// <summary>The server runs short queries of its own, for example for its statistics.</summary>
+    private static readonly TimeSpan _queryGracePeriod = TimeSpan.FromMilliseconds(250);
+
     private readonly DatabaseClient _system = new(server, DatabaseClient.SystemDatabase);
     private readonly CoordinatorCaches _coordinators = new(arango, server);
     private readonly StoredUsers _users = new(new DatabaseClient(server, DatabaseClient.SystemDatabase));
@@ -33,6 +36,8 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
     /// <summary>The position at which the server last equalled the baseline; null when unknown.</summary>
     private string? _position;
+
+    public override bool CanRepeatFastPath => true;
 
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
@@ -65,7 +70,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(OpenTransactions.ListOwners(arango, server).Select(owner => EndTransactionsAsync(owner, cancellationToken)))
+        await Task.WhenAll(OpenTransactions.ListOwners(arango, server).Select(owner => EndRequestsAsync(owner, cancellationToken)))
             .ConfigureAwait(false);
         var position = await WritePosition.ReadAsync(arango, server, cancellationToken).ConfigureAwait(false);
         if (position is not null && position == _position)
@@ -123,10 +128,20 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
         new DataDump(server, _keys, arango.Exclusions).ReadAsync(cancellationToken);
 
-    private async Task EndTransactionsAsync(ArangoServer owner, CancellationToken cancellationToken)
+    private async Task EndRequestsAsync(ArangoServer owner, CancellationToken cancellationToken)
     {
         var gracePeriod = HasApplication ? _transactionGracePeriod * Topology.TimeoutMultiplier : TimeSpan.Zero;
+
+        // A transaction cannot be aborted while a query uses it, and a killed query may still be waiting for the lock of a transaction.
+        var queries = new RunningQueries(owner, arango.Time);
+        var killed = await queries.KillAsync(gracePeriod + _queryGracePeriod, cancellationToken).ConfigureAwait(false);
         var abortedCount = await new OpenTransactions(owner).EndAsync(gracePeriod, arango.Time, cancellationToken).ConfigureAwait(false);
+        await queries.WaitUntilEndedAsync(killed, cancellationToken).ConfigureAwait(false);
+        if (killed.Count > 0)
+        {
+            Note(string.Create(CultureInfo.InvariantCulture, $"running queries killed on {owner.Name}: {killed.Count}"));
+        }
+
         if (abortedCount > 0)
         {
             Note(string.Create(CultureInfo.InvariantCulture, $"open transactions aborted on {owner.Name}: {abortedCount}"));

@@ -7,6 +7,8 @@ namespace Armadillo.Testing.ArangoDb.Baselines;
 /// </summary>
 internal sealed class DeploymentBaseline(ArangoTopology arango, ArangoServer server) : ServerBaseline(arango.Topology, server.Instance)
 {
+    public override bool CanRepeatFastPath => true;
+
     public override Task CaptureAsync(CancellationToken cancellationToken)
     {
         Warn($"{nameof(ArangoSpec.ResetData)} has no effect on an existing agency, because others may be using it. "

@@ -28,6 +28,11 @@ internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
             return doubt;
         }
 
+        // The work of an application is no reason for the slow path, and here nothing tells its connections from those of tests.
+        var query = LockHolders.GetBusyQuery(Server.User);
+        var busy = Locks.Select(await session.QueryAsync(query, cancellationToken).ConfigureAwait(false));
+        busy.RemoveWhere(connection => connection.IsTest is null || HasApplication);
+        await EndConnectionsAsync(session, query, busy, cancellationToken).ConfigureAwait(false);
         var reason = await ReadLoginAsync(session, cancellationToken).ConfigureAwait(false) != _login
             ? "the user was changed"
             : await CompareDefinitionsAsync(session, cancellationToken).ConfigureAwait(false);

@@ -5,7 +5,7 @@ using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
 
-/// <summary>Finds the connections on which a test has left an open transaction, <c>LOCK TABLES</c> or <c>GET_LOCK</c>.</summary>
+/// <summary>Finds the connections on which a test has left a running statement, an open transaction or a lock.</summary>
 /// <param name="isTestConnection">Whether a client port belongs to the tests; <see langword="null"/> when that is unknown.</param>
 /// <param name="time">The clock.</param>
 internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvider time)
@@ -17,6 +17,9 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
         (SELECT processlist_id AS thread_id, object_schema AS table_schema, object_name AS table_name
         FROM performance_schema.metadata_locks JOIN performance_schema.threads ON thread_id = owner_thread_id)
         """;
+
+    /// <summary>A batch or a procedure holds no lock between two of its statements.</summary>
+    private const string IsBusy = "p.command IN ('Query', 'Execute')";
 
     /// <summary>Background work in the test process, such as an application hosted there, gets this long to finish a transaction.</summary>
     private static readonly TimeSpan _gracePeriod = TimeSpan.FromMilliseconds(250);
@@ -34,9 +37,14 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
             is [_];
 
     public static string GetHoldersQuery(SqlSession session) => $"""
-        SELECT p.id, p.host FROM {GetLocks(session)} l JOIN information_schema.processlist p ON p.id = l.thread_id
-        WHERE p.id <> connection_id() AND p.host LIKE '%:%'
+        SELECT p.id, p.host FROM information_schema.processlist p LEFT JOIN {GetLocks(session)} l ON p.id = l.thread_id
+        WHERE p.id <> connection_id() AND p.host LIKE '%:%' AND (l.thread_id IS NOT NULL OR {IsBusy})
         """;
+
+    /// <summary>Returns the same query for an existing server, which shows only running statements.</summary>
+    public static string GetBusyQuery(string user) =>
+        $"SELECT p.id, p.host FROM information_schema.processlist p WHERE p.host LIKE '%:%' AND {IsBusy} "
+        + $"AND {SqlText.IsExactly("p.user", user)} AND p.id <> connection_id()";
 
     /// <summary>Accepts the connections that are open now and not idle in a pool. They stand for applications.</summary>
     public async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken)
@@ -54,16 +62,20 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
             .Where(holder => holder.IsTest != false),
     ];
 
-    /// <summary>Ends those of the selected connections that keep their lock, if they belong to tests.</summary>
+    /// <summary>Ends those of the selected connections that keep their lock or stay busy, if they belong to tests.</summary>
+    /// <param name="session">The connection of the reset.</param>
+    /// <param name="query">The query that has found them.</param>
+    /// <param name="holders">The result of <see cref="Select"/>.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>How many were ended, and whether a connection of unknown origin keeps one.</returns>
     public async Task<(int Ended, bool HasUnknown)> EndAsync(
-        SqlSession session, HashSet<(string Connection, bool? IsTest)> holders, CancellationToken cancellationToken)
+        SqlSession session, string query, HashSet<(string Connection, bool? IsTest)> holders, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         while (holders.Count > 0 && time.GetElapsedTime(start) < _gracePeriod)
         {
             await Task.Delay(_interval, time, cancellationToken).ConfigureAwait(false);
-            holders.IntersectWith(Select(await session.QueryAsync(GetHoldersQuery(session), cancellationToken).ConfigureAwait(false)));
+            holders.IntersectWith(Select(await session.QueryAsync(query, cancellationToken).ConfigureAwait(false)));
         }
 
         var hasUnknown = holders.RemoveWhere(holder => holder.IsTest is null) > 0;

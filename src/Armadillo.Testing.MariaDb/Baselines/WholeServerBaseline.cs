@@ -4,7 +4,7 @@ using Armadillo.Testing.MariaDb.Sql;
 namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>What the resets of a MariaDB and of a MySQL server have in common: all but the way in which they find changed tables.</summary>
-internal abstract class WholeServerBaseline : SqlBaseline
+internal abstract class WholeServerBaseline(SqlBaselines all) : SqlBaseline(all)
 {
     private GlobalVariables _variables = null!;
     private SchemaObjects _objects = null!;
@@ -15,11 +15,6 @@ internal abstract class WholeServerBaseline : SqlBaseline
 
     /// <summary>Whether only the start of applications has happened since the slow path.</summary>
     private bool _isRestored;
-
-    protected WholeServerBaseline(SqlBaselines all)
-        : base(all) => Locks = new LockHolders(IsTestConnection, all.Time);
-
-    protected LockHolders Locks { get; }
 
     /// <summary>The counters when the server was last known to be at the baseline.</summary>
     protected Activity Mark { get; set; } = null!;
@@ -44,16 +39,10 @@ internal abstract class WholeServerBaseline : SqlBaseline
         var check = await CheckAsync(session, cancellationToken).ConfigureAwait(false);
         if (Locks.Select(check.Holders) is { Count: > 0 } holders)
         {
-            var (ended, hasUnknown) = await Locks.EndAsync(session, holders, cancellationToken).ConfigureAwait(false);
-            if (ended > 0)
+            var query = LockHolders.GetHoldersQuery(session);
+            if (await EndConnectionsAsync(session, query, holders, cancellationToken).ConfigureAwait(false) is { } obstacle)
             {
-                NoteDisconnection(
-                    $"{ended} connection{(ended == 1 ? "" : "s")} to {Instance.Name} with an open transaction or a lock ended");
-            }
-
-            if (hasUnknown)
-            {
-                return "a connection that may belong to the test keeps a transaction or a lock open";
+                return obstacle;
             }
 
             // They may have done anything meanwhile.

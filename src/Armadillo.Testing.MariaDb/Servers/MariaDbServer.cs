@@ -12,9 +12,10 @@ namespace Armadillo.Testing.MariaDb;
 
 /// <summary>A running MariaDB or MySQL server. The server is reset to its baseline after each test that asks for it.</summary>
 /// <remarks>
-/// On MariaDB, the reset waits 250 ms for open transactions, also for jobs that use a changed table, and undoes their results. It takes the
-/// slow path when an application keeps a changed table in use for 3 s, or when rows of the baseline were changed in a table above 64 MB. It
-/// needs <c>userstat</c> and the plugin <c>metadata_lock_info</c>, which the kit turns on.
+/// On MariaDB, the reset waits 250 ms for open transactions and running statements, and then ends those of the test. It waits as long
+/// for jobs that use a changed table, and undoes their results. It takes the slow path when an application keeps a changed table in use for
+/// 3 s, or when rows of the baseline were changed in a table above 64 MB. It needs <c>userstat</c> and the plugin
+/// <c>metadata_lock_info</c>, which the kit turns on.
 /// </remarks>
 [ExclusiveAccess]
 public sealed class MariaDbServer : IRecordableResource

@@ -14,7 +14,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
 {
     private static readonly TimeSpan _electionTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>For a transaction that an application has begun during the test.</summary>
+    /// <summary>For a transaction or a write that an application has begun during the test.</summary>
     private static readonly TimeSpan _transactionGracePeriod = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<Instance, MemberState> _members = [];
@@ -26,6 +26,9 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
     private StoredData _data = null!;
 
     public override IEnumerable<string> ReorderedTables => _data.ReorderedCollections;
+
+    /// <summary>The position in the oplog moves only when the changes before it have been undone.</summary>
+    public override bool CanRepeatFastPath => true;
 
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
@@ -175,7 +178,14 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
 
     private async Task<string?> TryResetDataAsync(MongoConnection primary, CancellationToken cancellationToken)
     {
+        // Transactions first, because a write may be waiting for one.
         await SettleTransactionsAsync(primary, cancellationToken).ConfigureAwait(false);
+        var gracePeriod = _transactionGracePeriod * Topology.TimeoutMultiplier;
+        if (await RunningWrites.SettleAsync(primary, gracePeriod, cancellationToken).ConfigureAwait(false) is > 0 and var count)
+        {
+            Note(string.Create(CultureInfo.InvariantCulture, $"running writes killed on {primary.Name}: {count}"));
+        }
+
         var change = await _data.RestoreAsync(primary, HasApplication, RestoresRowOrder, cancellationToken).ConfigureAwait(false);
         NoteKept(_data.Kept);
         await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);

@@ -77,7 +77,7 @@ internal sealed class StoredData
 
     /// <param name="primary">The primary.</param>
     /// <param name="keepsNewObjects">Whether new collections and indexes stay, because an application may have created them.</param>
-    /// <param name="restoresOrder">Whether documents get back their natural order.</param>
+    /// <param name="restoresOrder">Whether the documents of large collections too get back their natural order.</param>
     /// <param name="cancellationToken">Cancels the reset.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     public async Task<string?> RestoreAsync(
@@ -160,7 +160,7 @@ internal sealed class StoredData
             return false;
         }
 
-        if (!restores)
+        if (!restores && _documents[name].IsLarge)
         {
             _reordered.Add(name);
             return false;

@@ -10,12 +10,17 @@ internal sealed class StoredDocuments(CollectionName name)
     /// <summary>Larger collections are not kept in memory; a change to them takes the slow path.</summary>
     private const int MaxCollectionBytes = 64 * 1024 * 1024;
 
+    private const int MaxSmallCount = 1000;
+
     private const int BatchSize = 500;
 
     /// <summary>A command may have 16 MB.</summary>
     private const int MaxBatchBytes = 8 * 1024 * 1024;
 
     private readonly OrderedDictionary<string, byte[]> _documents = [];
+
+    /// <summary>Whether it has so many documents that restoring their order would slow down the reset.</summary>
+    public bool IsLarge => _documents.Count > MaxSmallCount;
 
     /// <summary>Returns null for a collection that is too large, or that cannot be read.</summary>
     public static async Task<StoredDocuments?> TryReadAsync(

@@ -33,6 +33,8 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
     /// <summary>The statistics after the last reset.</summary>
     private ServerInfo _info = null!;
 
+    private BlockedClients Blocked => field ??= new BlockedClients(IsTestConnection);
+
     private string OwnKeysReason => $"{Instance.Name} is a writable replica, and nothing restores keys of its own";
 
     public override async Task CaptureAsync(CancellationToken cancellationToken)
@@ -42,6 +44,7 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
         _replication = new ReplicationState(_info);
         _mayHaveOwnKeys = _replication is { IsReplica: true, IsWritable: true };
         _state = await ReadStateAsync(connection, cancellationToken).ConfigureAwait(false);
+        await Blocked.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
         await _sentinels.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
         if (!_replication.IsReplica)
         {
@@ -162,6 +165,13 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
         if (_keys is null)
         {
             return null;
+        }
+
+        // The consumers of an application in the test process look like those of a test.
+        if (_info["blocked_clients"] != "0" && !HasApplicationInTestProcess
+            && await Blocked.EndAsync(connection, cancellationToken).ConfigureAwait(false) is > 0 and var count)
+        {
+            Note(string.Create(CultureInfo.InvariantCulture, $"blocking commands ended on {Instance.Name}: {count}"));
         }
 
         if (await _replicas.HaveChangedAsync(cancellationToken).ConfigureAwait(false))

@@ -12,6 +12,12 @@ internal sealed record ConnectedClient(long Id, string Address, string Name, str
 {
     public const string DefaultUser = "default";
 
+    /// <summary>Whether it waits in a command such as BLPOP.</summary>
+    public bool IsBlocked { get; private init; }
+
+    /// <summary>The port that it connects from.</summary>
+    public int Port => int.Parse(Address.AsSpan(Address.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
+
     /// <returns>Null when the server does not allow the command.</returns>
     public static async Task<List<ConnectedClient>?> TryListAsync(RedisConnection connection, CancellationToken cancellationToken)
     {
@@ -37,6 +43,9 @@ internal sealed record ConnectedClient(long Id, string Address, string Name, str
             fields["addr"],
             fields.GetValueOrDefault("name", ""),
             fields.GetValueOrDefault("user", DefaultUser),
-            int.Parse(fields["db"], CultureInfo.InvariantCulture));
+            int.Parse(fields["db"], CultureInfo.InvariantCulture))
+        {
+            IsBlocked = fields.GetValueOrDefault("flags", "").Contains('b', StringComparison.Ordinal),
+        };
     }
 }

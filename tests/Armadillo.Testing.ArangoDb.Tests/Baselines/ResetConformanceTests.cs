@@ -13,7 +13,7 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
     [Slow]
     public async Task Every_kind_of_change_to_a_single_server_is_undone()
     {
-        var basic = await RunAsync<Shop.BasicsOnSingleServer>(Shop.BasicChanges, rounds: 1);
+        var basic = await RunAsync<Shop.BasicsOnSingleServer>(Shop.BasicChanges, rounds: 1, crashes: true);
         var result = await RunAsync<Shop.OnSingleServer>([.. Shop.FurtherChanges, .. Shop.SlowChanges], rounds: 4);
 
         Assert.Equal((0, 0), (basic.FreshTopologies, result.FreshTopologies));
@@ -24,7 +24,7 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
     [Slow]
     public async Task Every_kind_of_change_to_a_cluster_is_undone_in_place()
     {
-        var basic = await RunAsync<Shop.BasicsOnCluster>(Shop.BasicChanges, rounds: 1);
+        var basic = await RunAsync<Shop.BasicsOnCluster>(Shop.BasicChanges, rounds: 1, crashes: true);
         var further = await RunAsync<Shop.OnCluster>(Shop.FurtherChanges, rounds: 4);
 
         Assert.Equal((0, 0), (basic.FreshTopologies, further.FreshTopologies));
@@ -72,7 +72,8 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
             new(name, (arango, _, token) => ((ArangoAgency)arango).Agency.WriteAsync([operation], null, token)) { IsFast = true };
     }
 
-    private async Task<ResetConformanceResult> RunAsync<TFixture>(IReadOnlyList<StateChange<ArangoTopology>> changes, int rounds)
+    private async Task<ResetConformanceResult> RunAsync<TFixture>(
+        IReadOnlyList<StateChange<ArangoTopology>> changes, int rounds, bool crashes = false)
         where TFixture : ITopologyFixture, new()
     {
         var suite = new ResetConformance<ArangoTopology>
@@ -80,6 +81,7 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
             Changes = changes,
             Rounds = ResetRounds.Or(rounds),
             FaultShare = 0.4,
+            CrashDuringReset = crashes,
             Log = output.WriteLine,
         };
         var result = await suite.RunAsync<TFixture>();

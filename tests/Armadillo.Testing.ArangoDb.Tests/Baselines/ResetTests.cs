@@ -192,7 +192,7 @@ public sealed class ResetTests
     }
 
     [Fact]
-    public async Task An_open_transaction_keeps_the_system_from_being_idle()
+    public async Task An_open_transaction_keeps_the_system_from_being_idle_and_ends_with_its_test_as_a_running_query_does()
     {
         await using var tests = new TestSeries<Unverified>(() => new());
         var fixture = tests.Fixture;
@@ -205,9 +205,11 @@ public sealed class ResetTests
             var error = await Assert.ThrowsAnyAsync<TimeoutException>(() => fixture.WaitUntilIdleAsync(TimeSpan.FromMilliseconds(1)));
 
             Assert.Contains($"transaction {begun["result"]!["id"]} is open", error.Message, StringComparison.Ordinal);
+            await Shop.LeaveQueryAsync(fixture.Running, number: 1);
         });
 
         Assert.Contains("open transactions aborted on single-1: 1", output, StringComparison.Ordinal);
+        Assert.Contains("running queries killed on single-1: 1", output, StringComparison.Ordinal);
         await tests.RunAsync(() => fixture.WaitUntilIdleAsync());
     }
 

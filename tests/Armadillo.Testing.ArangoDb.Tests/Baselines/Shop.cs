@@ -48,6 +48,10 @@ internal static class Shop
         Fast("grant access", """PUT /_api/user/clerk/database/_system {"grant":"ro"}"""),
         Fast("restrict a collection", """PUT /_api/user/clerk/database/shop/likes {"grant":"none"}"""),
         Fast("revoke access", "DELETE /_api/user/clerk/database/shop/products"),
+        new("leave a query running that locks a new collection", static (arango, random, _) => LeaveQueryAsync(arango, random.Next()))
+        {
+            IsFast = true,
+        },
         new("leave a transaction open that locks a new collection", static async (arango, random, _) =>
         {
             var name = $"locked{random.Next()}";
@@ -163,6 +167,20 @@ internal static class Shop
         {
             await SendAsync(arango, request);
         }
+    }
+
+    /// <summary>Starts a query that writes to a new collection after a minute.</summary>
+    public static async Task LeaveQueryAsync(ArangoTopology arango, int number)
+    {
+        var server = arango.Servers.First(server => server.Role is ArangoRole.SingleServer or ArangoRole.Coordinator);
+        await SendAsync(server, $$"""POST /_api/collection {"name":"late{{number}}"}""");
+        var query = $"LET pause = SLEEP(60) INSERT {{ pause }} INTO late{number} OPTIONS {{ exclusive: true }}";
+        var headers = new Dictionary<string, string> { ["x-arango-async"] = "true" };
+        Assert.Equal(202, (await server.SendAsync(HttpMethod.Post, "/_api/cursor", new JsonObject { ["query"] = query }, headers)).Status);
+        await arango.Topology.WaitForAsync(
+            "the query is running",
+            _ => SendAsync(server, "GET /_api/query/current"),
+            queries => queries.AsArray().Any(running => $"{running!["query"]}" == query));
     }
 
     /// <summary>Sends a request of the form <c>METHOD PATH BODY</c>, which must succeed.</summary>

@@ -142,15 +142,22 @@ internal sealed class RequestPipeline(ServerContext server, RouteTable routes)
         }
 
         var id = isKept ? await server.NextOwnIdAsync(context.RequestAborted) : null;
-        Task Run(HttpContext job) =>
-            GuardAsync(job, c => RunAsync(c, parsed, identity, new RequestFigures { Method = c.Request.Method }));
-        await server.Jobs.StartAsync(id, identity.User, context, Run, server.Stop.Stopping);
+        var queryStart = parsed.Path == "/_api/cursor" ? new QueryStart() : null;
+        await server.Jobs.StartAsync(id, identity.User, context, RunJobAsync, server.Stop.Stopping);
+        await (queryStart?.WaitAsync(server.Time) ?? Task.CompletedTask);
         if (id is not null)
         {
             context.Response.Headers[JobRoute.Header] = id;
         }
 
         await JobRoute.EmptyAsync(context, 202);
+
+        async Task RunJobAsync(HttpContext job)
+        {
+            job.Features.Set(queryStart);
+            await GuardAsync(job, c => RunAsync(c, parsed, identity, new RequestFigures { Method = c.Request.Method }));
+            queryStart?.End();
+        }
     }
 
     private async Task RunAsync(HttpContext context, RequestPath parsed, Identity identity, RequestFigures figures)

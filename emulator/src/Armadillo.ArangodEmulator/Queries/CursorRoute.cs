@@ -40,6 +40,7 @@ internal sealed class CursorRoute(ServerContext server) : DataRoute(server)
         {
             Open = (name, writes) => OpenAsync(request, collections, name, writes),
             IsInStreamTransaction = IsInTransaction(request),
+            OnListed = request.Context.Features.Get<QueryStart>() is { } start ? start.End : null,
         });
         return Batch(await QueryThread.RunAsync(() => execution.Run(request.Aborted)), 201);
     }

@@ -175,6 +175,7 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
     private List<AqlValue> Tracked(RunningQuery running, QueryContext context, Func<List<AqlValue>> run)
     {
         server.Queries.Begin(request.Database, running);
+        request.OnListed?.Invoke();
         var exitCode = 0;
         try
         {

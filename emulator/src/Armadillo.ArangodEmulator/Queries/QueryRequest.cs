@@ -17,6 +17,9 @@ internal sealed record QueryRequest(string Text, JsonObject Body, string Databas
 
     public required bool IsInStreamTransaction { get; init; }
 
+    /// <summary>Called when others can see the query and kill it.</summary>
+    public Action? OnListed { get; init; }
+
     public AqlValue Settings { get; } = JsonValues.FromJson(Numbers.CanonicalCopy(Body));
 
     public AqlValue Options => Settings["options"];

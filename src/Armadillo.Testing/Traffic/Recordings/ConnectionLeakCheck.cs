@@ -63,9 +63,11 @@ internal sealed class ConnectionLeakCheck(TopologyLinks links, RecordingScope sc
 
     private static object? GetWork(ConnectionTap connection) => (object?)connection.Observation.Transaction ?? connection.Pending;
 
-    private static ConnectionLeaks DescribeUse(string pool, string remedy) =>
-        ConnectionLeaks.Unknown($"a connection was not returned to {pool}", $"If the action does not leak it, {remedy}.")
-            with { MayPass = true };
+    private static ConnectionLeaks DescribeUse(string pool, string remedy)
+    {
+        var unknown = ConnectionLeaks.Unknown($"a connection was not returned to {pool}", $"If the action does not leak it, {remedy}.");
+        return unknown with { MayPass = true };
+    }
 
     private ConnectionLeaks Decide(List<ConnectionTap> open)
     {

@@ -68,6 +68,29 @@ public sealed class EndedApplicationTests
         }
     }
 
+    [Fact]
+    public async Task A_worker_that_resets_restart_fails_only_the_test_in_which_it_throws()
+    {
+        var job = new TaskCompletionSource<Action>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var shop = new Scripted();
+        await using var tests = new TestSeries<Scripted>(() => shop.With(builder =>
+        {
+            builder.Services.AddHostedService(_ => new Worker(job.Task)).RestartHostedServices(shop);
+            return builder.Build().RunAsync();
+        }));
+
+        var (_, problems) = await tests.TryRunAsync(FailAsync, [tests.Fixture]);
+        await tests.RunAsync(() => { });
+
+        Assert.Contains("its Worker has failed with FormatException", Assert.Single(problems).Message, StringComparison.Ordinal);
+
+        async Task FailAsync()
+        {
+            Interlocked.Exchange(ref job, new()).SetResult(() => throw new FormatException());
+            await shop.WaitUntilIdleAsync();
+        }
+    }
+
     private sealed class Worker(Task<Action> job) : BackgroundService
     {
         protected override async Task ExecuteAsync(CancellationToken stoppingToken) => (await job.WaitAsync(stoppingToken))();

@@ -20,12 +20,14 @@ public sealed class RecordingTests(TestMongoDb database) : IDisposable
     [Fact]
     public async Task A_missing_collection_fails_a_selection_only_if_it_resembles_a_recorded_one()
     {
-        await Shop.CreateCollectionAsync("orders2");
+        await Shop.CreateCollectionAsync("borders");
 
         var sent = await database.RecordRequestsAsync(() => Orders.InsertOneAsync([]));
 
         sent.AssertExactly(0, Requests.Writing("audit"));
+        sent.AssertExactly(0, Requests.Writing("borders"));
         sent.AssertExactly(0, Requests.Writing("orders2"));
+        sent.AssertExactly(0, Requests.Writing("order:*"));
         Assert.Matches("Write \"orders\"", Assert.Throws<RequestAssertionException>(() => sent.Where(Requests.Writing("order"))).Message);
     }
 

@@ -13,7 +13,8 @@ namespace Armadillo.Testing.Redis.Idle;
 internal sealed class RedisProbe(RedisServer server) : ActivityProbe
 {
     /// <summary>
-    /// Returns each key that exists with its number of elements, its oldest pending entries, and a digest if ARGV[1] asks for one.
+    /// Returns each key that exists with its number of elements, its oldest pending entries, a digest if ARGV[1] asks for one, and -1
+    /// unless it expires.
     /// </summary>
     private const string KeyScript = """
         local lengths = { list = 'LLEN', set = 'SCARD', zset = 'ZCARD', hash = 'HLEN', stream = 'XLEN' }
@@ -29,7 +30,7 @@ internal sealed class RedisProbe(RedisServer server) : ActivityProbe
             if kind ~= 'none' then
                 local length = lengths[kind] and redis.call(lengths[kind], key) or 1
                 local digest = ARGV[1] == 'all' and redis.sha1hex(redis.call('DUMP', key) or '') or ''
-                keys[#keys + 1] = { key, kind, length, table.concat(pending, ', '), digest }
+                keys[#keys + 1] = { key, kind, length, table.concat(pending, ', '), digest, math.min(0, redis.call('PTTL', key)) }
             end
         end
         return keys
@@ -39,6 +40,9 @@ internal sealed class RedisProbe(RedisServer server) : ActivityProbe
 
     /// <summary>The length of each key that was written during the wait.</summary>
     private readonly Dictionary<string, long> _lengths = [];
+
+    /// <summary>The same for the keys that do not expire. Others are no seed, however many a heartbeat leaves.</summary>
+    private readonly Dictionary<string, long> _lastingLengths = [];
     private List<Key>? _keys;
     private RedisConnection? _connection;
     private KeyChanges? _changes;
@@ -107,13 +111,14 @@ internal sealed class RedisProbe(RedisServer server) : ActivityProbe
         foreach (var name in written.Distinct().Where(name => !server.Exclusions.Contains(name)))
         {
             _lengths[name] = keys[name].Sum(key => key.Length);
+            _lastingLengths[name] = keys[name].Where(key => !key.Expires).Sum(key => key.Length);
             sample.AddRecurring($"key {name} was written", name);
         }
 
         sample.AddProgress("the set of written keys", _lengths.Count.ToString(CultureInfo.InvariantCulture));
-        var largest = _lengths.Count == 0 ? default : _lengths.MaxBy(key => key.Value);
+        var largest = _lastingLengths.Count == 0 ? default : _lastingLengths.MaxBy(key => key.Value);
         var exclusion = largest.Key is null || largest.Value > 1 ? largest.Key : RequestNames.Generalize(largest.Key);
-        sample.AddSize("the number of written keys and elements", _lengths.Values.Sum(), exclusion);
+        sample.AddSize("the number of written keys and elements", _lastingLengths.Values.Sum(), exclusion);
         foreach (var (name, length) in _lengths)
         {
             sample.AddProgress($"the length of key {name}", length.ToString(CultureInfo.InvariantCulture));
@@ -173,12 +178,18 @@ internal sealed class RedisProbe(RedisServer server) : ActivityProbe
             await connection.ExecuteAsync(new Command("SELECT", database), cancellationToken).ConfigureAwait(false);
             var reply = await connection.ExecuteAsync(script, cancellationToken).ConfigureAwait(false);
             keys.AddRange(reply.Items!.Select(item => item.Items!).Select(parts => new Key(
-                parts[0].Text!, Convert.ToHexString(parts[0].Bytes!), parts[1].Text!, parts[2].Number, parts[3].Text!, parts[4].Text!)));
+                parts[0].Text!, Convert.ToHexString(parts[0].Bytes!), parts[1].Text!, parts[2].Number, parts[3].Text!, parts[4].Text!)
+            {
+                Expires = parts[5].Number >= 0,
+            }));
         }
 
         return keys;
     }
 
     /// <summary>A key. Its name need not be valid UTF-8, so the exact name is in hexadecimal digits.</summary>
-    private sealed record Key(string Name, string ExactName, string Kind, long Length, string PendingEntries, string Digest);
+    private sealed record Key(string Name, string ExactName, string Kind, long Length, string PendingEntries, string Digest)
+    {
+        public bool Expires { get; init; }
+    }
 }

@@ -77,6 +77,21 @@ public sealed class CallerTests(SharedSeries<ObservedBank> series)
     });
 
     [Fact]
+    public Task The_untraced_commit_of_a_worker_that_was_in_its_transaction_uses_up_no_count() => Tests.RunAsync(async () =>
+    {
+        await using var worker = await WorkerHost.StartAsync(ConnectionString);
+        await using var connection = await OpenAsync(ConnectionString);
+        var transaction = await connection.BeginTransactionAsync();
+        await worker.RunAsync(() => RunAsync(connection, Order));
+
+        var setting = Points.SetAsync(Requests.Commit, _conflict);
+        await worker.RunAsync(() => transaction.CommitAsync());
+        await setting;
+
+        await Assert.ThrowsAsync<PostgresException>(CommitAsync);
+    });
+
+    [Fact]
     public Task The_test_hits_its_point_after_it_has_built_a_host() => Tests.RunAsync(async () =>
     {
         await Points.SetAsync(Requests.Commit, _conflict);

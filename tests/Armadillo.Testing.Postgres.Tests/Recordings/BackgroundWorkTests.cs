@@ -62,6 +62,27 @@ public sealed class BackgroundWorkTests(TestDatabase database) : IClassFixture<O
     }
 
     [Fact]
+    public async Task A_connection_that_a_worker_returns_cancels_out_no_leak()
+    {
+        await using var source = NpgsqlDataSource.Create(database.ConnectionString);
+        await using var held = source.CreateConnection();
+        await using var leaked = source.CreateConnection();
+        await database.RecordRequestsAsync(() => Task.CompletedTask);
+        await _worker.RunAsync(held.OpenAsync);
+        var returned = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        var recording = database.RecordRequestsAsync(async () =>
+        {
+            await returned.Task;
+            await leaked.OpenAsync();
+        });
+        await _worker.RunAsync(held.CloseAsync);
+        returned.SetResult();
+
+        Assert.Throws<RequestAssertionException>((await recording).AssertNothingLeftOpen);
+    }
+
+    [Fact]
     public async Task Work_without_an_execution_context_stays_in_and_the_recording_says_so()
     {
         var sent = await database.RecordRequestsAsync(() =>

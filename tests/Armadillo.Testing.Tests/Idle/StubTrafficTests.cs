@@ -21,7 +21,7 @@ public sealed class StubTrafficTests
             stub.Received.Clear();
             await stub.WaitUntilIdleAsync();
 
-            Assert.Matches(@"stub: a request of \d+ bytes.*WaitForAsync", timeout.Message);
+            Assert.Matches("stub: POST /slow.*WaitForAsync", timeout.Message);
             Assert.Equal("200 ok", await call);
         });
     }

@@ -20,6 +20,9 @@ internal sealed partial class RestartableService(
     /// <summary>The context in which the host has started the service. A restart must not inherit that of a test.</summary>
     private ExecutionContext? _hostContext;
 
+    /// <summary>Gets the name and the exception of a service that has failed while it was running, in the context of its host.</summary>
+    public required Action<string, Exception> OnFailed { get; init; }
+
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _hostContext = ExecutionContext.Capture();
@@ -89,7 +92,15 @@ internal sealed partial class RestartableService(
         {
             var logger = services.GetRequiredService<ILogger<RestartableService>>();
             _ = execution.ContinueWith(
-                failed => LogFailure(logger, service.GetType().Name, failed.Exception!),
+                failed =>
+                {
+                    if (_running == service)
+                    {
+                        OnFailed(service.GetType().Name, failed.Exception!.InnerException!);
+                    }
+
+                    LogFailure(logger, service.GetType().Name, failed.Exception!);
+                },
                 CancellationToken.None,
                 TaskContinuationOptions.OnlyOnFaulted,
                 TaskScheduler.Default);

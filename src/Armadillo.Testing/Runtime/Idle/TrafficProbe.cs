@@ -1,17 +1,14 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.Idle;
 
-/// <summary>
-/// Watches the link of a server that no kit can ask, such as a stub. The size of a request tells a poll, which keeps its size, from work.
-/// </summary>
+/// <summary>Watches the link of a server that no kit can ask, such as a stub.</summary>
 internal sealed class TrafficProbe : ActivityProbe
 {
     private readonly TopologyLinks _links;
     private readonly string _server;
-    private readonly ConcurrentDictionary<int, bool> _newSizes = [];
+    private readonly ConcurrentDictionary<string, bool> _newRequests = [];
 
     public TrafficProbe(TopologyLinks links, string server)
     {
@@ -21,10 +18,10 @@ internal sealed class TrafficProbe : ActivityProbe
 
     public override Task ReadAsync(ActivitySample sample, CancellationToken cancellationToken)
     {
-        var sent = _newSizes.Keys.Where(size => _newSizes.TryRemove(size, out _));
-        foreach (var size in sent.Union(_links.ListUnansweredHttpRequests(_server)))
+        var sent = _newRequests.Keys.Where(name => _newRequests.TryRemove(name, out _));
+        foreach (var name in sent.Union(_links.ListUnansweredRequests(_server)))
         {
-            sample.AddTraffic(string.Create(CultureInfo.InvariantCulture, $"a request of {size} bytes"));
+            sample.AddTraffic(name);
         }
 
         return Task.CompletedTask;
@@ -36,11 +33,11 @@ internal sealed class TrafficProbe : ActivityProbe
         return ValueTask.CompletedTask;
     }
 
-    private void OnSent(LinkTarget target, int size)
+    private void OnSent(LinkTarget target, string name)
     {
         if (target.Server == _server)
         {
-            _newSizes[size] = true;
+            _newRequests[name] = true;
         }
     }
 }

@@ -32,6 +32,7 @@ public sealed class Topology : IAsyncDisposable
         _changes = new InstanceChanges(_parts);
         Activity = new TopologyActivity(this);
         _parts.Host.Recordings = new TopologyRecordings(this);
+        _parts.Host.RequestPoints.FindHosts = () => Activity.Hosts;
         TopologyPorts.Add(this);
     }
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.ForeignServers;
 using Armadillo.Testing.Hosts;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -42,7 +43,10 @@ public static class HostedServiceRestarts
             if (original.ServiceType == typeof(IHostedService) && !original.IsKeyedService && isSelected(GetServiceType(original)))
             {
                 services[index] = ServiceDescriptor.Singleton<IHostedService>(provider =>
-                    new RestartableService(original, provider, service => Register(fixture, service)));
+                    new RestartableService(original, provider, service => Register(fixture, service))
+                    {
+                        OnFailed = static (name, error) => ApplicationWatch.Current?.NoteHiddenFailure(name, error),
+                    });
                 hasReplaced = true;
             }
         }

@@ -14,7 +14,7 @@ internal static class ForeignServerGuard
 {
     private static ImmutableList<FixtureGuard> _fixtures = [];
 
-    public static RefusedConnections Refusals { get; } = new();
+    public static RefusedConnections Refused { get; } = new();
 
     public static void Add(FixtureGuard fixture)
     {
@@ -54,7 +54,7 @@ internal static class ForeignServerGuard
         // Without a server at the address, the refusal changes nothing.
         if (refusal is not null && !address.IsClosed())
         {
-            Refusals.Add(refusal, test);
+            Refused.Add(refusal, test);
 
             // No test may follow, as after a failed start or a failed constructor.
             if (guard is null)

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Links;
@@ -35,7 +37,7 @@ internal sealed class LinkConnection : ITapOwner
     private IDisposable? _timer;
     private TimeSpan? _timerDue;
     private Phase _phase;
-    private int? _httpRequestSize;
+    private string? _httpRequest;
 
     public LinkConnection(Socket client, LinkTarget target, LinkLoop loop, LinkTimers timers, Action<LinkConnection> onClosed)
     {
@@ -74,11 +76,11 @@ internal sealed class LinkConnection : ITapOwner
     /// <summary>Who has opened it; null while that is unknown.</summary>
     public LinkCaller? Caller => _caller;
 
-    /// <summary>Gets the number of bytes whenever some are on their way to the server.</summary>
-    public Action<int>? OnSent { get; init; }
+    /// <summary>Gets the name of each request to a server that the library has not launched.</summary>
+    public Action<string>? OnSent { get; init; }
 
-    /// <summary>The size of the first part of an HTTP request that the server is working on; null for none, and during a fault.</summary>
-    public int? UnansweredHttpSize => _faults.Count == 0 && !_requests.HasSenderEnded ? _httpRequestSize : null;
+    /// <summary>The HTTP request that such a server is working on; null for none, and during a fault.</summary>
+    public string? UnansweredRequest => _faults.Count == 0 && !_requests.HasSenderEnded ? _httpRequest : null;
 
     /// <summary>Reads its traffic; null when its port is not observed.</summary>
     public ConnectionTap? Tap { get; }
@@ -414,19 +416,25 @@ internal sealed class LinkConnection : ITapOwner
         }
         else
         {
-            _httpRequestSize = null;
+            _httpRequest = null;
             _responses.Add(kind, data, _client);
         }
     }
 
-    /// <summary>Only HTTP is known to have a response to each request.</summary>
+    /// <summary>Only HTTP is known to have a response to each request. Of other requests, only the size is known.</summary>
     private void NoteSent(ReadOnlySpan<byte> data)
     {
-        if (data is [var first, ..])
+        if (Target.Upstream is null || data.IsEmpty)
         {
-            OnSent?.Invoke(data.Length);
-            _httpRequestSize ??= char.IsAsciiLetterUpper((char)first) && data.IndexOf(" HTTP/1."u8) > 0 ? data.Length : null;
+            return;
         }
+
+        if (_httpRequest is null && char.IsAsciiLetterUpper((char)data[0]) && data.IndexOf(" HTTP/1."u8) is > 0 and var end)
+        {
+            _httpRequest = RequestNames.Generalize(Encoding.Latin1.GetString(data[..end]).Split('?')[0]);
+        }
+
+        OnSent?.Invoke(_httpRequest ?? string.Create(CultureInfo.InvariantCulture, $"a request of {data.Length} bytes"));
     }
 
     private void Deliver()

@@ -41,8 +41,8 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     private volatile IReadOnlyList<LinkFault> _publishedFaults = [];
     private volatile LinkLoop? _loop;
 
-    /// <summary>Raised on the loop with the number of bytes that a client has just sent to a server.</summary>
-    public event Action<LinkTarget, int>? Sent;
+    /// <summary>Raised on the loop with the name of a request to a server that the library has not launched.</summary>
+    public event Action<LinkTarget, string>? Sent;
 
     /// <summary>Whether this system shows which process has opened a connection.</summary>
     public static bool CanIdentifyCallers => HostPlatform.IsLinux;
@@ -162,10 +162,9 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     public HashSet<LinkRoute>? ListUsedRoutes() =>
         _loop?.Invoke(() => _closedRoutes.Concat(_connections.Keys.Select(GetRoute)).ToHashSet());
 
-    /// <summary>Returns the sizes of the HTTP requests that a server has got, and has not begun to respond to.</summary>
-    public List<int> ListUnansweredHttpRequests(string server) => _loop?.Invoke(() => _connections.Keys
-        .Where(connection => connection.Target.Server == server).Select(connection => connection.UnansweredHttpSize).OfType<int>().ToList())
-        ?? [];
+    /// <summary>Returns the HTTP requests that such a server has got, and has not begun to respond to.</summary>
+    public List<string> ListUnansweredRequests(string server) => _loop?.Invoke(() => _connections.Keys
+        .Where(connection => connection.Target.Server == server).Select(open => open.UnansweredRequest).OfType<string>().ToList()) ?? [];
 
     /// <summary>Applies a fault. It affects all data that is sent after the returned task has completed.</summary>
     public Task ApplyAsync(LinkFault fault) => _loop?.Invoke(() =>
@@ -344,7 +343,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     private void Accept(Socket socket, LinkTarget target)
     {
-        var connection = new LinkConnection(socket, target, _loop!, _timers, OnClosed) { OnSent = size => Sent?.Invoke(target, size) };
+        var connection = new LinkConnection(socket, target, _loop!, _timers, OnClosed) { OnSent = name => Sent?.Invoke(target, name) };
         _connections[connection] = _connectionCount++;
         connection.Tap?.SetGate(_gate);
         connection.Tap?.SetInterceptor(_interceptor?.Watches(target) == true ? _interceptor : null);

@@ -61,6 +61,10 @@ internal sealed class FunctionCatalog
             ? GetWidest(request, ListCalls(statement), ofUnlisted: FunctionAccess.None)
             : FunctionAccess.None;
 
+    /// <summary>Returns a function in a statement that a server has listed as able to use tables; null for none.</summary>
+    public string? FindCallWithAccess(RequestStatement statement) =>
+        ListCalls(statement).FirstOrDefault(name => _databases.Values.Any(listed => listed.GetValueOrDefault(name) != FunctionAccess.None));
+
     private static IEnumerable<string> ListCalls(List<string> tokens) =>
         SqlSummary.ListCalls(tokens).Select(name => name.ToLowerInvariant());
 

@@ -10,7 +10,14 @@ namespace Armadillo.Testing.Recordings;
 /// <summary>The numbers of connections that are in use.</summary>
 /// <param name="Recorded">In the pools for the recorded servers.</param>
 /// <param name="Named">In each pool whose name does not show whether its connections are recorded.</param>
-internal sealed record PoolUsage(long Recorded, Dictionary<string, long> Named);
+internal sealed record PoolUsage(long Recorded, Dictionary<string, long> Named)
+{
+    public long Total => Recorded + Named.Values.Sum();
+
+    public PoolUsage Min(PoolUsage? other) => other is null ? this : new(
+        Math.Min(Recorded, other.Recorded),
+        Named.ToDictionary(pool => pool.Key, pool => Math.Min(pool.Value, other.Named.GetValueOrDefault(pool.Key))));
+}
 
 /// <summary>
 /// Follows how many connections to the recorded servers are in use, by the counters of their drivers. See
@@ -24,6 +31,7 @@ internal sealed class PooledConnections : IDisposable
     private readonly MeterListener _listener = new();
     private readonly ActivityListener _commands;
     private readonly RecordingScope _scope;
+    private readonly Func<bool> _isCounted;
     private readonly ConcurrentDictionary<string, bool> _hasRecordedCommand = [];
     private readonly ConcurrentDictionary<string, bool> _countingDrivers = [];
 
@@ -32,9 +40,11 @@ internal sealed class PooledConnections : IDisposable
     private readonly ConcurrentDictionary<DriverPool, long> _totals = [];
     private readonly ConcurrentDictionary<DriverPool, PoolKind> _kinds = [];
 
-    public PooledConnections(RecordingScope scope)
+    /// <param name="scope">What is recorded.</param>
+    /// <param name="isCounted">Returns whether a change counts that a driver reports in the context of the calling code.</param>
+    public PooledConnections(RecordingScope scope, Func<bool> isCounted)
     {
-        _scope = scope;
+        (_scope, _isCounted) = (scope, isCounted);
         var drivers = scope.Targets.Select(target => target.Protocol?.Tracing).OfType<DriverTracing>().ToList();
         _commands = new ActivityListener
         {
@@ -115,7 +125,7 @@ internal sealed class PooledConnections : IDisposable
             }
         }
 
-        if (isUsed)
+        if (isUsed && (instrument.IsObservable || _isCounted()))
         {
             var pool = new DriverPool(instrument.Meter.Name, name ?? "");
             (instrument.IsObservable ? _totals : _changes).AddOrUpdate(pool, value, (_, sum) => sum + value);

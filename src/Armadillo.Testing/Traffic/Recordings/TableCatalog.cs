@@ -64,7 +64,11 @@ internal sealed class TableCatalog
     {
         var wanted = pattern.PlainName.ToUpperInvariant();
         var maxDistance = Math.Min(2, wanted.Length / 3);
-        return names.Distinct().FirstOrDefault(name => Spelling.GetEditDistance(name.ToUpperInvariant(), wanted) <= maxDistance);
+        return names.Distinct().Where(name => WithoutLetters(name) == WithoutLetters(wanted))
+            .FirstOrDefault(name => Spelling.GetEditDistance(name.ToUpperInvariant(), wanted) <= maxDistance);
+
+        // Neither a key such as order:* nor the next version of a collection is a misspelling.
+        static string WithoutLetters(string name) => string.Concat(name.Where(symbol => !char.IsLetter(symbol) && symbol != '_'));
     }
 
     /// <returns>Null if a server does not respond, as after a fault of the test.</returns>

@@ -11,8 +11,8 @@ namespace Armadillo.Testing.FailurePoints;
 /// <param name="Shape">The statement without its values. For a commit, the statements of its transaction follow.</param>
 /// <param name="Description">Names it in a message.</param>
 /// <param name="Selections">Code that selects it, with the widest selection first.</param>
-/// <param name="FirstArrival">The time from setting the point to the first such statement.</param>
-internal sealed record PointCandidate(string Shape, string Description, IReadOnlyList<string> Selections, TimeSpan FirstArrival)
+/// <param name="Position">The number of shapes that have arrived before it.</param>
+internal sealed record PointCandidate(string Shape, string Description, IReadOnlyList<string> Selections, int Position)
 {
     /// <summary>Whether such a statement has affected the outcome of the point, and is not known to be the test's.</summary>
     public bool IsSuspect { get; set; }
@@ -29,7 +29,10 @@ internal sealed class PointCandidates(SecretMask secrets)
     private readonly ConcurrentDictionary<string, PointCandidate> _candidates = [];
 
     /// <summary>The candidates, oldest first.</summary>
-    public List<PointCandidate> All => [.. _candidates.Values.OrderBy(candidate => candidate.FirstArrival)];
+    public List<PointCandidate> All => [.. _candidates.Values.OrderBy(candidate => candidate.Position)];
+
+    /// <summary>The time since the point was turned on.</summary>
+    public TimeSpan Age => Stopwatch.GetElapsedTime(_startTimestamp);
 
     /// <param name="exchange">The request.</param>
     /// <param name="index">The position of the statement in the request.</param>
@@ -64,7 +67,7 @@ internal sealed class PointCandidates(SecretMask secrets)
                 selections = selections.Select(selection => $"Requests.Commit.And({selection})");
             }
 
-            return new PointCandidate(shape, description, [.. selections], Stopwatch.GetElapsedTime(_startTimestamp));
+            return new PointCandidate(shape, description, [.. selections], _candidates.Count);
         }
 
         IEnumerable<string> ListSelections(RequestStatement statement)

@@ -24,6 +24,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     private volatile PointSelection _selection = new(requests, fail);
     private volatile bool _isOn;
     private volatile bool _hasHitOutsideOfWorkers;
+    private volatile bool _hasAwaitedHit;
     private volatile PointCallers? _callers;
 
     public RequestScope Scope => scope;
@@ -49,7 +50,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     public PointCandidates? Candidates { get; private set; }
 
     /// <summary>Whether the test has waited for a hit, as it does for one by a worker.</summary>
-    public bool WasAwaited { get; private set; }
+    public bool WasAwaited => _hasAwaitedHit;
 
     /// <summary>Whether it has had hits, and all are known to be background work of applications.</summary>
     public bool WasHitOnlyByWorkers => Counter.Hits > 0 && !_hasHitOutsideOfWorkers;
@@ -93,11 +94,12 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         var isForTest = !Fail.IncludesBackgroundWork;
         var needsCallers = IsForOneAction || (isForTest && !IsListener && (Fail.IsCounted || Test is not null));
         _callers?.Dispose();
-        _callers = needsCallers ? new PointCallers(scope.Links, IsForOneAction, sparesWorkers: Fail.IsCounted) : null;
+        var hasWorkersToSpare = Fail.IsCounted && !IsForOneAction && Registry.FindHosts().Any();
+        _callers = needsCallers ? new PointCallers(scope.Links, IsForOneAction, Fail.IsCounted) { IsLearning = hasWorkersToSpare } : null;
         lock (_lock)
         {
             Candidates = isForTest && (Fail.IsCounted || IsForOneAction) ? new PointCandidates(scope.Servers[0].Secrets) : null;
-            (_hasHitOutsideOfWorkers, WasAwaited) = (false, false);
+            (_hasHitOutsideOfWorkers, _hasAwaitedHit) = (false, false);
             (Counter, Arrivals, HasInterruptedInstance) = (new HitCounter(Fail), new ArrivedRequests(), false);
             _hits = CreateHitList();
             _selection = new PointSelection(requests, Fail);
@@ -112,6 +114,10 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         Registry.Publish();
         Note($"set: {Fail}");
     }
+
+    /// <summary>Waits until the point knows the requests of workers. Until then, it acts only on those of the test.</summary>
+    public Task LearnCallersAsync() =>
+        Callers is { IsLearning: true } callers ? callers.LearnAsync(Links, [.. Registry.FindHosts()]) : Task.CompletedTask;
 
     /// <summary>
     /// Turns the point off, and breaks the connections of the requests that it holds, so that they never reach the server.
@@ -167,7 +173,14 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     public bool TryClaim(WireExchange exchange, int index, HitCounter counter)
     {
         var affectsOutcome = !Fail.IsCounted || counter.IsCounting;
-        Candidates?.Add(exchange, index, isSuspect: affectsOutcome && Callers?.IsOfTest(exchange) != true);
+        var isOfTest = Callers?.IsOfTest(exchange) == true;
+
+        // What the test sends after it has seen its hit was not meant for the point.
+        if (!(isOfTest && _hasAwaitedHit))
+        {
+            Candidates?.Add(exchange, index, isSuspect: affectsOutcome && !isOfTest);
+        }
+
         return counter.TryClaim();
     }
 
@@ -249,7 +262,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     Task IHeldFailurePoint.TurnOnAsync(CancellationToken cancellationToken)
     {
         TurnOn();
-        return Task.CompletedTask;
+        return LearnCallersAsync();
     }
 
     Task IHeldFailurePoint.TurnOffAsync(CancellationToken cancellationToken) => StopAsync();
@@ -274,7 +287,6 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
 
     private protected override async Task WaitCoreAsync(int count, CancellationToken cancellationToken)
     {
-        WasAwaited = true;
         var hits = Counter.WaitAsync(count, cancellationToken);
         if (await Task.WhenAny(hits, _problem.Task).ConfigureAwait(false) != hits)
         {
@@ -282,6 +294,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         }
 
         await hits.ConfigureAwait(false);
+        _hasAwaitedHit = true;
     }
 
     private static KeptRequests CreateHitList() => new(maxCount: 10_000, maxMebibytes: 16, $"Call {nameof(CountHitsAsync)} instead.");

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.FailurePoints;
@@ -13,6 +14,9 @@ internal sealed class RequestFailurePoints(Func<TopologyLinks?> getLinks) : IReq
 
     /// <summary>Decides whether a fixture or a set-up holds a new point; null without a fixture.</summary>
     public IFailurePointOwners? Owners { get; set; }
+
+    /// <summary>Returns the applications in the test process that use the servers.</summary>
+    public Func<IEnumerable<ApplicationHost>> FindHosts { get; set; } = static () => [];
 
     /// <summary>The points whose results have not been reported, including those that are cleared. Oldest first.</summary>
     public ImmutableArray<RequestFailurePoint> All => _points;

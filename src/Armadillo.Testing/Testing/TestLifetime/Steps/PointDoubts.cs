@@ -34,8 +34,8 @@ internal static class PointDoubts
             return null;
         }
 
-        // A poller that is likely to come before the test's request has no longer interval than that request took to arrive.
-        var window = candidates.Count == 1 ? TimeSpan.Zero : candidates[^1].FirstArrival;
+        // A poller that is likely to come during the test has no longer interval than the test has taken.
+        var window = point.Candidates!.Age;
         var duration = topology.Activity.QuietPeriod + (window < _longestWatch ? window : _longestWatch);
         if (!await SendsAnyAsync().ConfigureAwait(false))
         {

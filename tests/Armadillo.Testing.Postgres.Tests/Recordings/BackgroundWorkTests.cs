@@ -1,4 +1,5 @@
 using Armadillo.Testing.Postgres.Tests.FailurePoints;
+using Armadillo.Testing.Recordings;
 using Armadillo.Testing.RequestFailures;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

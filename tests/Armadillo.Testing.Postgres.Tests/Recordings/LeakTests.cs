@@ -48,7 +48,7 @@ public sealed class LeakTests(StrictShop shop, TestDatabase database) : IClassFi
         var returned = await database.RecordRequestsAsync(connection.CloseAsync);
 
         var failure = Assert.Throws<RequestAssertionException>(leaked.AssertNothingLeftOpen);
-        Assert.Contains("a pool whose name", failure.Message, StringComparison.Ordinal);
+        Assert.Matches("not returned to .*pool.* name", failure.Message);
         returned.AssertNothingLeftOpen();
     }
 

@@ -25,10 +25,11 @@ public sealed class EarlierClassTests
     }
 
     [Theory]
-    [InlineData(typeof(Failing), 1, 4)]
+    [InlineData(typeof(Failing), 1, 3)]
     [InlineData(typeof(Failing), 9, 2)]
     [InlineData(typeof(FailingWithMock), 9, 2)]
-    public async Task A_failed_application_is_started_once_more(Type fixture, int failureCount, int startCount)
+    public async Task A_failed_application_fails_its_class_and_one_further_class_tries_its_own_start(
+        Type fixture, int failureCount, int startCount)
     {
         (_startCount, _failureCount) = (0, failureCount);
         await using var classes = new PooledClasses();
@@ -36,7 +37,7 @@ public sealed class EarlierClassTests
         for (var number = 1; number <= 3; number++)
         {
             var error = await Record.ExceptionAsync(() => classes.BeginAsync(typeof(Tuple<>).MakeGenericType(fixture)));
-            Assert.Equal(failureCount == 1, error is null);
+            Assert.Equal(number > failureCount, error is null);
         }
 
         Assert.Equal(startCount, _startCount);

@@ -21,16 +21,6 @@ public sealed class EndedApplicationTests
         Assert.Equal(HttpStatusCode.NotFound, (await second.CreateClient().GetAsync("/")).StatusCode);
     }
 
-    [Fact]
-    public async Task An_application_whose_first_start_fails_is_not_started_again()
-    {
-        await using var classes = new PooledClasses();
-
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(classes.BeginAsync<FailsOnce>);
-
-        Assert.Contains("the first start", failure.Message, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("throws", "has crashed: its Worker has failed with FormatException: bad template")]
     [InlineData("stops", "has crashed: one of its workers has stopped the host")]
@@ -62,8 +52,11 @@ public sealed class EndedApplicationTests
             {
                 lifetime.StopApplication();
             }
+            else
+            {
+                job.SetResult(worker == "stops" ? lifetime.StopApplication : () => throw new FormatException("bad template"));
+            }
 
-            job.SetResult(worker == "stops" ? lifetime.StopApplication : () => throw new FormatException("bad template"));
             await ended.Task;
         }
     }
@@ -94,14 +87,6 @@ public sealed class EndedApplicationTests
     private sealed class Worker(Task<Action> job) : BackgroundService
     {
         protected override async Task ExecuteAsync(CancellationToken stoppingToken) => (await job.WaitAsync(stoppingToken))();
-    }
-
-    private sealed class FailsOnce : Scripted
-    {
-        private int _startCount;
-
-        public FailsOnce() =>
-            With(builder => ++_startCount == 1 ? throw new FormatException("the first start") : builder.Build().RunAsync());
     }
 
     private sealed class NeedsEmptyServer : Scripted

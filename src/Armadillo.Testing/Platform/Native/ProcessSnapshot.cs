@@ -11,8 +11,9 @@ internal sealed class ProcessSnapshot(List<ProcStat> all)
 
     internal static ProcessSnapshot Take()
     {
+        // The newest processes are read first. On a busy machine, a script's short commands would end before their turn.
         var all = new List<ProcStat>();
-        foreach (var directory in Directory.EnumerateDirectories("/proc"))
+        foreach (var directory in Enumerable.Reverse(Directory.GetDirectories("/proc")))
         {
             if (int.TryParse(directory.AsSpan("/proc/".Length), NumberStyles.None, CultureInfo.InvariantCulture, out var pid)
                 && ProcStat.TryRead(pid, out var stat))
@@ -21,6 +22,7 @@ internal sealed class ProcessSnapshot(List<ProcStat> all)
             }
         }
 
+        all.Reverse();
         return new ProcessSnapshot(all);
     }
 

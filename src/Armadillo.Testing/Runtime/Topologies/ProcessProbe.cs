@@ -22,10 +22,10 @@ internal sealed class ProcessProbe(Instance application) : ActivityProbe
         }
 
         var current = await IdleWait.MeasureAsync(application, cancellationToken).ConfigureAwait(false);
-        if (_last is not null && current is not null && current.IsBusySince(_last))
+        if (current is not null && current.IsBusySince(_last ?? current))
         {
             sample.AddComputing(application.Name);
-            if (_last.Tree is { IsWorking: true } before && current.Tree is { IsWorking: true } after)
+            if (_last?.Tree is { IsWorking: true } before && current.Tree is { IsWorking: true } after)
             {
                 // It wanted a CPU at both ends of the interval.
                 sample.CpuWait = Stopwatch.GetElapsedTime(_lastTimestamp) - (after.ProcessorTime - before.ProcessorTime);

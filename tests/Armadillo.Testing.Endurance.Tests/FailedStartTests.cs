@@ -21,7 +21,7 @@ public sealed class FailedStartTests() : TestsInDirectory("endurance-")
     [MemberData(nameof(Positions))]
     public async Task When_an_instance_exits_during_the_start_only_the_logs_are_left(int k)
     {
-        await using var provider = Programs.CreateProvider(Root);
+        await using var provider = CreateProvider();
         var starter = provider.GetRequiredService<ITopologyStarter>();
 
         var failure = await FailAsync(starter, Chain(k, Shells.Script($"instance-{k}", "echo cannot go on >&2; exit 7") with { Readiness = Condition.LogLine("^up$") }));
@@ -36,7 +36,7 @@ public sealed class FailedStartTests() : TestsInDirectory("endurance-")
     [MemberData(nameof(Positions))]
     public async Task When_an_instance_never_becomes_ready_only_the_logs_are_left(int k)
     {
-        await using var provider = Programs.CreateProvider(Root);
+        await using var provider = CreateProvider();
         var starter = provider.GetRequiredService<ITopologyStarter>();
         var late = Shells.Script($"instance-{k}", "echo thinking; sleep 1000 & wait") with
         {
@@ -56,7 +56,7 @@ public sealed class FailedStartTests() : TestsInDirectory("endurance-")
     [Fact]
     public async Task Instances_that_fail_at_the_same_moment_are_all_named_in_one_exception()
     {
-        await using var provider = Programs.CreateProvider(Root);
+        await using var provider = CreateProvider();
         var starter = provider.GetRequiredService<ITopologyStarter>();
 
         // Failing delays the report of the first exit until the other instance has exited too.
@@ -80,6 +80,10 @@ public sealed class FailedStartTests() : TestsInDirectory("endurance-")
         Assert.Contains("exit code 4", failure.Message, StringComparison.Ordinal);
         await AssertCleanedUpAsync(starter, failure, launched: 3);
     }
+
+    /// <summary>Takes ports below the default range, so that no other test run leases one between its release and its check.</summary>
+    private ServiceProvider CreateProvider() => new ServiceCollection()
+        .AddArmadillo(options => (options.RootDirectory, options.Ports) = (Root, new PortRange(19000, 19999))).BuildServiceProvider();
 
     private InstanceSpec Failing(string name, string script) => Shells.Script(name, $"{WaitForFailSignal}; {script}") with
     {

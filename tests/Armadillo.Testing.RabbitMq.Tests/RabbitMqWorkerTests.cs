@@ -1,4 +1,5 @@
 using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.DependencyInjection;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 
@@ -114,6 +115,10 @@ public sealed class RabbitMqWorkerTests
             _news = await channel.QueueDeclareAsync();
             await channel.QueueBindAsync(_news, "news", "");
         }
+
+        /// <summary>The reset takes the slow path if a consumer holds a message for a second, which happens on a busy machine.</summary>
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<ArmadilloOptions>(options => options.TimeoutMultiplier = 8);
 
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {

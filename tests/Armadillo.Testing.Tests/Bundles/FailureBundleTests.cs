@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO.Compression;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Tests.Isolation;
@@ -97,20 +98,28 @@ public sealed class FailureBundleTests : IAsyncLifetime
     [Needs("dotnet-dump")]
     public async Task The_bundle_of_a_test_that_hangs_says_where_it_does()
     {
-        var end = new TaskCompletionSource();
-        var body = HangAsync(end.Task);
-        var test = new FakeTest("hangs", typeof(FailureBundleTests).FullName, nameof(HangAsync));
+        // A thread, because async methods are not read from a process with much memory, which this one may be by now.
+        var (begin, end) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        var body = new Thread(() => Hang(begin, end.Task)) { IsBackground = true };
+        body.Start();
+        await begin.Task;
+        var test = new FakeTest("hangs", typeof(FailureBundleTests).FullName, nameof(Hang));
 
         await RunAsync(test, TestOutcome.Failed, new TimeoutException());
 
         end.SetResult();
-        await body;
         using var zip = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(Bundles, "*.zip")));
-        Assert.StartsWith($"the test is in {typeof(FailureBundleTests)}.{nameof(HangAsync)}\n", Read(zip.GetEntry("stacks.txt")!), StringComparison.Ordinal);
-        Assert.Contains($"[shells] at the timeout, the test is in {typeof(FailureBundleTests)}.{nameof(HangAsync)}", test.Output, StringComparison.Ordinal);
+        var place = $"the test is in {typeof(FailureBundleTests)}.{nameof(Hang)}";
+        Assert.StartsWith(place, Read(zip.GetEntry("stacks.txt")!), StringComparison.Ordinal);
+        Assert.Contains($"[shells] at the timeout, {place}", test.Output, StringComparison.Ordinal);
     }
 
-    private static async Task HangAsync(Task end) => await end;
+    [MethodImpl(MethodImplOptions.NoInlining | MethodImplOptions.NoOptimization)]
+    private static void Hang(TaskCompletionSource begin, Task end)
+    {
+        begin.SetResult();
+        end.Wait();
+    }
 
     [Theory]
     [InlineData(false, "traffic-1")]

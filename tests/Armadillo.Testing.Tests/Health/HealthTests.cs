@@ -28,6 +28,7 @@ public sealed class HealthTests : IAsyncLifetime
         Volatile.Write(ref sick, false);
         await WaitForHealthAsync(topology["one"], InstanceHealth.Healthy);
 
+        await WaitUntilAsync(() => topology.Events.Events.OfType<HealthChanged>().Count() >= 3);
         var changes = topology.Events.Events.OfType<HealthChanged>().Select(e => $"{e.From}-{e.To}");
         Assert.Equal(["Unknown-Healthy", "Healthy-Unhealthy", "Unhealthy-Healthy"], changes);
         Assert.Contains(topology.Events.Events.OfType<HealthChanged>(), e => e.Detail == "fever");
@@ -43,7 +44,7 @@ public sealed class HealthTests : IAsyncLifetime
         await WaitForHealthAsync(topology["one"], InstanceHealth.Healthy);
 
         Process.Start("kill", ["-STOP", $"{topology["one"].ProcessId}"]).WaitForExit();
-        await WaitForHealthAsync(topology["one"], InstanceHealth.Unhealthy);
+        await WaitUntilAsync(() => topology.Events.Events.OfType<AlertRaised>().Any());
 
         Assert.Contains("one is suspended from outside", Assert.Single(topology.Events.Events.OfType<AlertRaised>()).Text, StringComparison.Ordinal);
         Assert.Equal([InstanceHealth.Unhealthy, InstanceHealth.Healthy], (await topology.CheckHealthAsync()).Select(result => result.Health));

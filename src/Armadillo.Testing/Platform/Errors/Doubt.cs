@@ -2,8 +2,8 @@ namespace Armadillo.Testing.Callbacks;
 
 /// <summary>A reason why a green result would prove less than the test says.</summary>
 /// <remarks>
-/// Failure points, faults, recordings and sweeps only collect doubts, and <see cref="Judge"/> decides what they do. A doubt is never a
-/// warning, because runners hide the output of a test that has passed.
+/// Failure points, faults, recordings and sweeps only collect doubts, and leave their effect to <see cref="Decide"/>. A doubt is
+/// never a warning, because runners hide the output of a test that has passed.
 /// </remarks>
 /// <param name="Cause">What is unknown or has not happened, in whole sentences.</param>
 /// <param name="Remedy">The line that removes the doubt or accepts it, in whole sentences.</param>
@@ -16,7 +16,7 @@ internal sealed record Doubt(string Cause, string Remedy)
     /// <param name="doubts">The doubts about one result.</param>
     /// <param name="createFailure">Creates the feature's own exception from the text of the doubts, which has a line for each.</param>
     /// <returns>Null without doubts.</returns>
-    public static Exception? Judge(IEnumerable<Doubt> doubts, Func<string, Exception> createFailure)
+    public static Exception? Decide(IEnumerable<Doubt> doubts, Func<string, Exception> createFailure)
     {
         var all = doubts.Distinct().ToList();
         if (all.Count == 0)
@@ -28,10 +28,10 @@ internal sealed record Doubt(string Cause, string Remedy)
         return all.TrueForAll(doubt => doubt.IsOfMachine) ? new TestSkippedException(text) : createFailure(text);
     }
 
-    /// <summary>Throws what <see cref="Judge"/> returns.</summary>
+    /// <summary>Throws what <see cref="Decide"/> returns.</summary>
     public static void ThrowIfAny(IEnumerable<Doubt> doubts, Func<string, Exception> createFailure)
     {
-        if (Judge(doubts, createFailure) is { } verdict)
+        if (Decide(doubts, createFailure) is { } verdict)
         {
             throw verdict;
         }

@@ -49,6 +49,9 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     public CallerLookup Callers { get; } = new(endpoints);
 
+    /// <summary>The fewest pooled connections that were in use before a recording, such as one that listens. Null at first.</summary>
+    public long? LastingPoolUsage { get; set; }
+
     /// <summary>Null until it listens.</summary>
     public LinkLoop? Loop => _loop;
 

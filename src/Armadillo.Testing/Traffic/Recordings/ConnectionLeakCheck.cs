@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.CallSites;
 using Armadillo.Testing.Links;
@@ -29,9 +28,6 @@ internal sealed record ConnectionLeaks(long Count, Doubt? Doubt = null)
 /// <remarks>The counters do not say who holds a connection, and taking one from a pool or returning it sends nothing.</remarks>
 internal sealed class ConnectionLeakCheck : IDisposable
 {
-    /// <summary>The fewest connections that a topology's pools have had in use after a wait, such as one that listens.</summary>
-    private static readonly ConditionalWeakTable<TopologyLinks, StrongBox<long>> _lastingCounts = [];
-
     private readonly TopologyLinks _links;
     private readonly RecordingScope _scope;
     private readonly RecordingObserver _observer;
@@ -62,11 +58,11 @@ internal sealed class ConnectionLeakCheck : IDisposable
     /// <summary>Waits until workers have returned what they hold only for the moment, which would later cancel out a leak.</summary>
     public async Task WaitForWorkersAsync()
     {
-        var isKnown = _lastingCounts.TryGetValue(_links, out var lasting);
-        await WorkerWaits.WhileAsync(() => _links.Invoke(Sample) > (lasting?.Value ?? 0) || _earlierWork?.Count > 0).ConfigureAwait(false);
-        if (_initial?.Total is { } count && (!isKnown || count < lasting!.Value))
+        var lasting = _links.LastingPoolUsage;
+        await WorkerWaits.WhileAsync(() => _links.Invoke(Sample) > (lasting ?? 0) || _earlierWork?.Count > 0).ConfigureAwait(false);
+        if (_initial?.Total is { } count && (lasting is null || count < lasting))
         {
-            _lastingCounts.AddOrUpdate(_links, new StrongBox<long>(count));
+            _links.LastingPoolUsage = count;
         }
     }
 

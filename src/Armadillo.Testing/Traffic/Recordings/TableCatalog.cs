@@ -41,9 +41,18 @@ internal sealed class TableCatalog
 
     public IEnumerable<Doubt> FindMissing(Requests requests, List<SentRequest> entries)
     {
-        foreach (var pattern in requests.Tables)
+        foreach (var pattern in requests.Tables.Where(pattern => !entries.Exists(entry => entry.Uses(pattern))))
         {
-            if (entries.Exists(entry => entry.Uses(pattern)) || _names.Value is not { } names || names.Exists(pattern.IsNameOfTable))
+            var byText = $"select Requests.Containing(\"{pattern.PlainName.Trim('*')}\")";
+            var names = _names.Value;
+            if (names is null && _isComplete)
+            {
+                yield return new Doubt(
+                    $"The selection '{requests}' matches nothing, and the server does not say whether a table is named '{pattern}'.",
+                    $"Assert while the server responds, or {byText}.");
+            }
+
+            if (names is null || names.Exists(pattern.IsNameOfTable))
             {
                 continue;
             }
@@ -55,7 +64,7 @@ internal sealed class TableCatalog
                 yield return new Doubt(
                     $"The selection '{requests}' can match nothing, because no table or collection is named '{pattern}'.",
                     (similar is null ? "Correct the name." : $"Write \"{similar}\" if you mean that one.")
-                        + $" For one that does not exist, select Requests.Containing(\"{pattern.PlainName.Trim('*')}\").");
+                        + $" For one that does not exist, {byText}.");
             }
         }
     }

@@ -93,7 +93,7 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
 
         return report.Entries.ListProblems() is [_, ..] problems
             ? string.Join('\n', problems)
-            : Doubt.Judge(report.UnsweptRoutes, doubts => new SweepException(doubts, []))?.Message;
+            : Doubt.Decide(report.UnsweptRoutes, doubts => new SweepException(doubts, []))?.Message;
     }
 
     private async Task WriteEntriesAsync(IEnumerable<AcceptedFinding> findings)

@@ -45,7 +45,7 @@ internal static class PointDoubts
         // That may have been the rest of the test's own work, such as a retry.
         await topology.Activity.TryWaitUntilIdleAsync(cancellationToken).ConfigureAwait(false);
         var idleShapes = await ListenAsync(point, duration, hasEnough: static _ => false, cancellationToken).ConfigureAwait(false);
-        return Judge(point, candidates.ToLookup(candidate => idleShapes.Contains(candidate.Shape)));
+        return FindDoubt(point, candidates.ToLookup(candidate => idleShapes.Contains(candidate.Shape)));
 
         async Task<bool> SendsAnyAsync() =>
             HasSuspect(await ListenAsync(point, duration, HasSuspect, cancellationToken).ConfigureAwait(false));
@@ -53,7 +53,7 @@ internal static class PointDoubts
         bool HasSuspect(HashSet<string> shapes) => suspects.Exists(suspect => shapes.Contains(suspect.Shape));
     }
 
-    private static Doubt? Judge(RequestFailurePoint point, ILookup<bool, PointCandidate> byIsIdle)
+    private static Doubt? FindDoubt(RequestFailurePoint point, ILookup<bool, PointCandidate> byIsIdle)
     {
         var (idle, others) = (byIsIdle[true].ToList(), byIsIdle[false].ToList());
         var isHarmless = others.Count == 0 ? point.WasAwaited : !point.Fail.IsCounted;

@@ -75,7 +75,7 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
     {
         if (doubt is not null)
         {
-            end.Problems.Add(Doubt.Judge([doubt], text => new FailurePointNotHitException(point.HideSecrets(text)))!);
+            end.Problems.Add(Doubt.Decide([doubt], text => new FailurePointNotHitException(point.HideSecrets(text)))!);
         }
     }
 

@@ -18,8 +18,6 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
     private int _openAttemptCount;
     private bool _usesServers;
     private bool _hasSeenAttempt;
-    private bool _hasRepeated;
-    private bool _hasRepeatedWithoutReset;
     private bool _hasWarned;
 
     /// <summary>Whether a test was announced while the current one was running.</summary>
@@ -61,13 +59,11 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
     public async Task<List<Exception>> EndScopeAsync(TestScope scope, TestOutcome outcome, Exception? failure, Action<string> writeOutput)
     {
         var hasRunElsewhere = _count > 1 && scope.AttemptCount == 0 && !_isScopeAnnouncedInAttempt && outcome != TestOutcome.Skipped;
-        var hasSharedScope = _hasOverlap || (hasRunElsewhere && _hasRepeatedWithoutReset);
+        var hasSharedScope = _hasOverlap;
         _isScopeAnnouncedInAttempt = _isLastAnnouncedInAttempt;
         _hasOverlap = false;
         _usesServers |= scope.UsesServers;
         _hasSeenAttempt |= scope.AttemptCount > 0;
-        _hasRepeated |= scope.AttemptCount > 1;
-        _hasRepeatedWithoutReset |= scope.HasRepeatedWithoutReset;
 
         List<Exception> problems = [.. await scope.EndAsync(failure is null ? outcome : TestOutcome.Failed, failure).ConfigureAwait(false)];
         if (!_usesServers)
@@ -81,25 +77,15 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
                 $"The rows of {displayName} ran without a reset between them, because {testCaseType.Name} does not "
                 + $"announce them one by one. {Remedy}"));
         }
-        else if (hasRunElsewhere && outcome == TestOutcome.Passed && !_hasWarned && DescribeDoubt() is { } doubt)
+        else if (hasRunElsewhere && outcome == TestOutcome.Passed && !_hasWarned && !_hasSeenAttempt)
         {
             _hasWarned = true;
-            writeOutput($"warning: the rows of {displayName} may have run without a reset between them. {doubt} {Remedy}");
+            writeOutput($"warning: the rows of {displayName} may have run without a reset between them. {testCaseType.Name} does not "
+                + $"call xUnit's BeforeAfterTestAttribute, so the library cannot see when a row runs. {Remedy}");
         }
 
         return problems;
     }
 
     private void AddOpenAttempts(int count) => Interlocked.Add(ref _openAttemptCount, count);
-
-    /// <summary>Returns why the attempts prove neither that the rows were separated, nor that they were not; null if they do.</summary>
-    private string? DescribeDoubt()
-    {
-        if (!_hasSeenAttempt)
-        {
-            return $"{testCaseType.Name} does not call xUnit's BeforeAfterTestAttribute, so the library cannot see when a row runs.";
-        }
-
-        return _hasRepeated ? $"{testCaseType.Name} does not announce them one by one, so only ResetAsync separates them." : null;
-    }
 }

@@ -112,10 +112,10 @@ public sealed class MigratedFixtureTests
         var (_, problems) = await tests.TryRunAsync(
             () => tests.Fixture.Server.SendAsync(HttpMethod.Post, "/_api/collection", new JsonObject { ["name"] = "notes" }),
             [tests.Fixture]);
-        var output = await tests.RunAsync(() => tests.Fixture.ResetAsync());
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => tests.Fixture.ResetAsync());
 
         Assert.Contains("set ResetData = true", Assert.Single(problems).Message, StringComparison.Ordinal);
-        Assert.Matches("ResetAsync has not reset the documents.*set ResetData = true", output);
+        Assert.Matches("ResetAsync cannot reset the documents.*set ResetData = true", refusal.Message);
     }
 
     [Fact]

@@ -27,25 +27,18 @@ public sealed class ScopedScenarioTests(ScopedRun run) : SharedScenarioTests(run
     public void Each_row_of_another_librarys_theory_has_its_own_scope() =>
         Assert.Equal(["Passed", "Passed", "Passed"], _run.GetOutcomes("ForeignTheories.Announced"));
 
-    [Fact]
-    public void A_row_that_is_announced_after_it_has_run_in_the_scope_of_another_fails()
+    [Theory]
+    [InlineData("Buffered")]
+    [InlineData("PartlyReset")]
+    public void Rows_that_run_in_one_scope_without_a_reset_for_each_fail(string method)
     {
-        var rows = _run.Results.Where(row => row.Key.StartsWith("ForeignTheories.Buffered", StringComparison.Ordinal)).ToList();
+        var failed = Assert.Single(_run.GetResults($"ForeignTheories.{method}"), row => row.Outcome == "Failed");
 
-        Assert.Equal(2, rows.Count);
-        Assert.Contains(rows, row => row.Value.Output.Contains("the test has run 2 times without a reset", StringComparison.Ordinal));
-        var failed = Assert.Single(rows, row => row.Value.Outcome == "Failed");
-        Assert.Contains("ran without a reset between them", failed.Value.Message, StringComparison.Ordinal);
+        Assert.Contains("has run 2 times without a reset", failed.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Such_rows_get_one_warning_instead_if_one_of_them_asks_for_a_reset()
-    {
-        var rows = _run.GetResults("ForeignTheories.PartlyReset").ToList();
-
-        Assert.Equal(["Passed", "Passed"], rows.Select(row => row.Outcome));
-        Assert.Single(rows, row => row.Output.Contains("only ResetAsync separates them", StringComparison.Ordinal));
-    }
+    public void Such_rows_pass_if_each_asks_for_a_reset() => Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("ForeignTheories.Reset"));
 
     [Fact]
     public void A_crash_ends_a_test_that_waits_for_something_else() =>

@@ -107,22 +107,17 @@ public abstract class ScopedTests(SuiteRun run) : SharedScenarioTests(run)
 
         Assert.Equal(2, rows.Count);
         var failed = Assert.Single(rows, row => row.Value.Outcome == "Failed");
-        Assert.Contains("ran without a reset between them", failed.Value.Message, StringComparison.Ordinal);
+        Assert.Contains("has run 2 times without a reset", failed.Value.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void The_output_of_a_retried_test_says_that_it_has_not_started_from_the_baseline()
-    {
-        const string Warning = "the test has run 2 times without a reset";
-
-        Assert.Contains(Warning, _run["Retrying.A_passes_at_the_second_attempt"].Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("without a reset", _run["Retrying.C_sees_no_failure_point"].Output, StringComparison.Ordinal);
-    }
+    public void A_retry_that_passes_without_a_reset_fails_with_the_line_to_write() => Assert.Matches(
+        @"has run 2 times without a reset.*await fixture\.ResetAsync\(\)", _run["Retrying.A_passes_at_the_second_attempt"].Message);
 
     [Fact]
     public void A_self_executing_test_case_has_one_scope_and_fails_if_it_has_leftovers()
     {
-        Assert.Equal(["Passed", "Failed", "Passed", "NotExecuted", "NotExecuted"], _run.GetOutcomes("Retrying."));
+        Assert.Equal(["Failed", "Failed", "Passed", "NotExecuted", "NotExecuted"], _run.GetOutcomes("Retrying."));
         Assert.Contains(
             "failure point RocksDBCollection::removeFail1Always on single-1",
             _run["Retrying.B_leaves_a_failure_point_set_over_http"].Message, StringComparison.Ordinal);

@@ -36,6 +36,15 @@ public sealed class ForeignTheories(ForeignTheoryServer fixture, IFailurePoints 
     [InlineData(true)]
     [InlineData(false)]
     public async Task PartlyReset(bool resets) => await (resets ? fixture.ResetAsync() : Task.CompletedTask);
+
+    [ForeignTheory]
+    [InlineData("/_api/version")]
+    [InlineData("/_api/version?details=true")]
+    public async Task Reset(string path)
+    {
+        await fixture.ResetAsync();
+        await fixture.Server.GetAsync(path);
+    }
 }
 
 [AttributeUsage(AttributeTargets.Method)]

@@ -55,25 +55,21 @@ public sealed class ApproximateIndexTests
     }
 
     [Fact]
-    public async Task A_snapshot_that_keeps_dead_rows_is_named_and_a_later_reset_removes_them()
+    public async Task A_snapshot_that_keeps_dead_rows_needs_the_slow_path()
     {
         await using var tests = new TestSeries<SpecFixture>(() => new SpecFixture(_spec with { VacuumLargeIndexes = false }, Schema));
         Npgsql.NpgsqlConnection? reader = null;
-        await tests.RunAsync(async () =>
+        var output = await tests.RunAsync(async () =>
         {
             // The reset ends the transactions of tests, but not one with this application name.
             reader = await tests.Fixture.Server.Access.OpenForResetAsync("test_1", CancellationToken.None);
             await SeededTables.RunAsync(reader, "BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE empty");
             await tests.Fixture.QueryAsync($"{Insert("empty", 1, 100)}; {Insert("large", 1, 1)}");
         });
-        await tests.RunAsync(async () =>
-        {
-            await using var closesReader = reader!;
-            Assert.Matches("open transaction .* public.empty", SpecFixture.ReadWarnings(tests.Fixture.Topology));
-            Assert.Matches("public.large.*VacuumLargeIndexes", SpecFixture.ReadWarnings(tests.Fixture.Topology));
-            await SeededTables.RunAsync(closesReader, "COMMIT");
-        });
+        await using var closesReader = reader!;
 
+        Assert.Matches("slow reset .*open transaction .* public.empty", output);
+        Assert.Matches("public.large.*VacuumLargeIndexes", SpecFixture.ReadWarnings(tests.Fixture.Topology));
         await tests.RunAsync(async () => Assert.Equal("5", await SearchAsync(tests.Fixture, "empty")));
     }
 

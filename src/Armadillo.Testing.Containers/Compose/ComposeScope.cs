@@ -15,4 +15,8 @@ internal sealed record ComposeScope(
     IReadOnlyDictionary<string, string> Volumes,
     IReadOnlyDictionary<string, Driver> VolumeDrivers,
     IReadOnlyDictionary<string, IReadOnlyList<IPAMConfig>> Networks,
-    bool KeepPorts);
+    bool KeepPorts)
+{
+    /// <summary>The profiles that are enabled.</summary>
+    public required IReadOnlyList<string> Profiles { get; init; }
+}

@@ -43,6 +43,8 @@ internal sealed class ComposeService
             return;
         }
 
+        Profiles = content.Find("profiles") is { IsNull: false } profiles ? _reader.ReadStrings(profiles, "profiles") : [];
+
         // Files are read first, so that environment and labels override them.
         foreach (var (key, node, value) in _reader.ReadEntries(content, $"service '{name}'").OrderBy(entry => entry.Key is not ("env_file" or "label_file")))
         {
@@ -67,7 +69,9 @@ internal sealed class ComposeService
 
     internal string Name { get; }
 
-    internal IReadOnlyList<string> Profiles { get; private set; } = [];
+    internal IReadOnlyList<string> Profiles { get; } = [];
+
+    internal bool IsEnabled => Profiles.Count == 0 || _scope.Profiles.Contains("*") || Profiles.Intersect(_scope.Profiles).Any();
 
     /// <summary>Number of containers.</summary>
     internal int Replicas { get; private set; } = 1;
@@ -171,6 +175,7 @@ internal sealed class ComposeService
             case "command": _command = _reader.ReadCommand(value, key) ?? []; break;
             case "entrypoint": _entryPoint = _reader.ReadCommand(value, key); break;
             case "environment": AddVariables(_reader.ReadVariables(value, key)); break;
+            case "env_file" when !IsEnabled: break;
             case "env_file": AddVariables(_reader.ReadVariableFiles(value)); break;
             case "ports": _ports.Read(value); break;
             case "volumes": ReadVolumes(value); break;
@@ -179,7 +184,7 @@ internal sealed class ComposeService
             case "depends_on": _dependencies.Read(value); break;
             case "links": _networks.ReadLinks(value); break;
             case "external_links" when !_reader.IsIgnored(key): _networks.ReadExternalLinks(value); break;
-            case "profiles": Profiles = _reader.ReadStrings(value, key); break;
+            case "profiles": break;
             case "scale": Replicas = _reader.ReadInt32(value); break;
             case "working_dir": _workingDirectory = _reader.ReadString(value, key) is { Length: > 0 } directory ? directory : null; break;
             case "user": _container = _container with { User = _reader.ReadString(value, key) is { Length: > 0 } user ? user : null }; break;

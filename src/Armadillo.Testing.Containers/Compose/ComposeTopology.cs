@@ -24,14 +24,17 @@ internal static class ComposeTopology
 
         var drivers = new Dictionary<string, Driver>(StringComparer.Ordinal);
         var volumes = ReadVolumes(reader, root, drivers);
-        var scope = new ComposeScope(reader, new ComposeFiles(reader, root), volumes, drivers, ReadNetworks(reader, root), spec.KeepPorts);
+        var scope = new ComposeScope(reader, new ComposeFiles(reader, root), volumes, drivers, ReadNetworks(reader, root), spec.KeepPorts)
+        {
+            Profiles = profiles,
+        };
         List<ComposeService> services = [.. (root.Find("services") is { } content ? reader.ReadNamedEntries(content, "services") : []).Select(service => new ComposeService(scope, service.Key, service.KeyNode, service.Value))];
         if (services.Count == 0)
         {
             reader.AddProblem(root, "there are no services.");
         }
 
-        var enabledServices = services.Where(service => service.Profiles.Count == 0 || profiles.Contains("*") || service.Profiles.Intersect(profiles, StringComparer.Ordinal).Any()).ToList();
+        var enabledServices = services.FindAll(service => service.IsEnabled);
         foreach (var service in enabledServices)
         {
             service.ResolveDependencies(enabledServices, services);

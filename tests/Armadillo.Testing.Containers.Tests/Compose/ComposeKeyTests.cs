@@ -102,6 +102,16 @@ public sealed class ComposeKeyTests : IDisposable
                 .Instances[1].Container!.Aliases);
 
     [Fact]
+    public void Only_an_enabled_service_needs_its_file_of_variables()
+    {
+        const string Services = "db: { image: postgres }\n  tools: { image: tools, env_file: missing.env, profiles: [debug] }";
+
+        Assert.Equal("db", Assert.Single(Read(Services).Instances).Name);
+        var failure = Assert.Throws<SpecException>(() => Read(Services, static spec => spec with { Profiles = ["debug"] }));
+        Assert.Contains("missing.env", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_profile_without_a_name_is_enabled_when_no_other_is()
     {
         const string Services = "postgres: { image: postgres, profiles: ['', postgres] }\n  mysql: { image: mysql, profiles: [mysql] }";

@@ -85,6 +85,26 @@ public sealed class MariaDbMigrationTests(ForeignServer foreign) : IAsyncLifetim
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("1,Bern\n1,Chur\n", "Duplicate entry '1'")]
+    [InlineData("n/a,Bern\n", "Incorrect integer value: 'n/a'")]
+    [InlineData("1,Bern,BE\n", "row 1")]
+    public async Task Rows_that_the_server_changes_or_drops_fail_the_start_unless_the_script_accepts_that(string rows, string expected)
+    {
+        Write("rows.csv", rows, Encoding.ASCII);
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartOnHostAsync(Load("strict.sql", "")));
+
+        Assert.Matches($"(?i)changed or dropped rows.*{expected}.*IGNORE INTO", failure.Message);
+        await using var accepted = await StartOnHostAsync(Load("lenient.sql", "IGNORE"));
+
+        SqlMigration Load(string name, string keyword) => Write(
+            name,
+            "CREATE TABLE t (id int PRIMARY KEY, c text);"
+                + $"LOAD DATA LOCAL INFILE 'rows.csv' {keyword} INTO TABLE t FIELDS TERMINATED BY ','",
+            Encoding.ASCII);
+    }
+
     private Task<Topology> StartAsync(params SqlMigration[] migrations) =>
         _services.GetRequiredService<ITopologyStarter>().StartAsync(new MariaDbSpec { Migrations = migrations, LoadTimeZones = false });
 

@@ -49,6 +49,20 @@ public sealed class MariaDbSpecTests
     }
 
     [Fact]
+    public async Task A_flag_that_the_server_would_turn_off_fails_the_start()
+    {
+        var settings = new Dictionary<string, string> { ["innodb_force_primary_key"] = "", ["sql_mode"] = "" };
+        var spec = new MariaDbSpec { Settings = settings, LoadTimeZones = false };
+        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(
+            () => services.GetRequiredService<ITopologyStarter>().StartAsync(spec.ToTopologySpec()));
+
+        Assert.Matches("innodb.force.primary.key is a flag.*Write \"ON\"", failure.Message);
+        Assert.DoesNotMatch("sql.mode is a flag", failure.Message);
+    }
+
+    [Fact]
     public async Task A_named_default_time_zone_applies_before_and_after_a_restart()
     {
         const string Query = "SELECT concat(@@time_zone, ' ', hour(from_unixtime(3600)))";

@@ -96,6 +96,7 @@ internal sealed class ServerLaunch(ServerOptions options)
     /// <summary>Creates the main database and its user.</summary>
     public async Task CreateDatabaseAsync(ServerContext server, CancellationToken cancellationToken)
     {
+        IgnoredOptions.ThrowIfAny(server.Instance);
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
         await session.ExecuteAsync($"CREATE DATABASE {SqlText.Quote(options.Database)}", cancellationToken).ConfigureAwait(false);

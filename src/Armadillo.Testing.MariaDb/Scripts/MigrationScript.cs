@@ -104,6 +104,19 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
         {
             throw new InvalidDataException($"{name}: the server replaced text. {warning}. {invalidText.Max()}".TrimEnd());
         }
+
+        if (includes.Any(file => file.Script is null) && FindDataLoss(scripts.Select(script => script.Content), result.Output) is { } loss)
+        {
+            throw new InvalidDataException($"{name}: the server has changed or dropped rows. {loss}. Check the file and its line ends, "
+                + "or accept that with LOAD DATA LOCAL INFILE '…' IGNORE INTO TABLE.");
+        }
+    }
+
+    /// <summary>With <c>LOCAL</c>, <c>LOAD DATA</c> only warns of what is an error in other statements.</summary>
+    private static string? FindDataLoss(IEnumerable<byte[]> scripts, byte[] output)
+    {
+        var isAccepted = scripts.Any(script => IgnoringWrite().IsMatch(SqlText.Mask(Encoding.Latin1.GetString(script))));
+        return !isAccepted && DataLoss().Match(Encoding.UTF8.GetString(output)) is { Success: true } warning ? warning.Value : null;
     }
 
     /// <summary>Searches what the client has read, including all rows.</summary>
@@ -157,6 +170,13 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
         @"(^|;)\s*(USE\b|\\u)\s*(`(?<name>[^`]+)`|(?<name>[\w$]+))",
         RegexOptions.IgnoreCase | RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex UseCommand();
+
+    [GeneratedRegex(@"\b(IGNORE\s+INTO|(INSERT|UPDATE)\s+IGNORE)\b", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex IgnoringWrite();
+
+    /// <summary>A duplicate, too few or too many fields, and values that do not fit their columns.</summary>
+    [GeneratedRegex(@"^Warning \(Code (1062|126[1-5]|1366|1406)\)[^\r\n]*", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    private static partial Regex DataLoss();
 
     [GeneratedRegex(@";\s*END\b", RegexOptions.IgnoreCase)]
     private static partial Regex BlockEnd();

@@ -42,7 +42,6 @@ internal sealed class AgencySettings(IReadOnlyList<ArangoServer> agents, Tempora
         var previousValues = new Dictionary<string, double>();
         return await changes.ApplyAsync(
             $"agency configured with {string.Join(", ", newValues.Select(s => FormattableString.Invariant($"{s.Key} {s.Value} s")))}",
-            subject: "the settings of the agency",
             token => changes.AgencySettings.ApplyAsync(previousValues, SetAllAsync, token),
             token => changes.AgencySettings.UndoAsync(previousValues, RestoreAllAsync, token),
             cancellationToken).ConfigureAwait(false);

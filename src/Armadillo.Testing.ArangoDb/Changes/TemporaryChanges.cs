@@ -16,18 +16,13 @@ internal sealed class TemporaryChanges(Topology topology)
     public IEnumerable<string> Describe() => _activeChanges.Select(change => change.Description);
 
     /// <summary>Applies a change. It is registered first, so that it is undone after the test even if it fails halfway.</summary>
-    public Task<TemporaryChange> ApplyAsync(
-        string description, Func<CancellationToken, Task> applyAsync, Func<CancellationToken, Task> undoAsync, CancellationToken token) =>
-        ApplyAsync(description, subject: description, applyAsync, undoAsync, token);
-
-    /// <summary>Applies a change that overwrites others with the same subject.</summary>
     public async Task<TemporaryChange> ApplyAsync(
         string description,
-        string subject,
         Func<CancellationToken, Task> applyAsync,
         Func<CancellationToken, Task> undoAsync,
         CancellationToken cancellationToken)
     {
+        topology.ThrowIfTestShares($"The change '{description}'");
         TemporaryChange? change = null;
         change = new TemporaryChange(topology.Events, description, async token =>
         {
@@ -36,7 +31,6 @@ internal sealed class TemporaryChanges(Topology topology)
             topology.Events.Append(new Note($"undone: {description}"));
         });
         ImmutableInterlocked.Update(ref _activeChanges, changes => changes.Add(change));
-        topology.AddChangeOfTest(description, subject, () => !change.IsUndone, change.UndoAsync);
         await applyAsync(cancellationToken).ConfigureAwait(false);
         topology.Events.Append(new Note(description));
         return change;

@@ -57,6 +57,7 @@ internal sealed class TopologyFailurePoints(
     {
         ArgumentNullException.ThrowIfNull(servers);
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        topology.ThrowIfTestShares($"The failure point {name}");
         var selected = servers.SelectFrom(allServers);
         await ThrowIfIneffectiveAsync(selected, name, cancellationToken).ConfigureAwait(false);
         var setByOthers = new List<ArangoServer>();
@@ -85,11 +86,6 @@ internal sealed class TopologyFailurePoints(
         Announce(point);
         var held = new HeldFailurePoint(this, point);
         point.Held = topology.TryHold(held) ? held : null;
-        topology.AddChangeOfTest($"{point}", subject: name, () => !point.IsCleared, async token =>
-        {
-            await point.ClearAsync(token).ConfigureAwait(false);
-            await RestoreStartupPointsAsync(token).ConfigureAwait(false);
-        });
         return point;
     }
 
@@ -110,8 +106,7 @@ internal sealed class TopologyFailurePoints(
         var clearedServers = SelectRunning(servers);
         if (clearedServers.Exists(server => getStartupPoints(server.Role).Count > 0))
         {
-            const string Change = "clearing the failure points of the startup options";
-            topology.AddChangeOfTest(Change, subject: Change, isActive: static () => true, RestoreStartupPointsAsync);
+            topology.ThrowIfTestShares("Clearing the failure points of the startup options");
         }
 
         await Task.WhenAll(clearedServers.Select(server => ClearAllAsync(server, cancellationToken))).ConfigureAwait(false);
@@ -129,9 +124,8 @@ internal sealed class TopologyFailurePoints(
     public async Task<CrashReport> CrashAsync(ArangoServer server, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(server);
+        topology.ThrowIfTestShares($"A crash of {server.Name}");
         using var expectedCrash = topology.CrashReports.Expect(server.Instance);
-        topology.AddChangeOfTest(
-            $"the crash of {server.Name}", subject: server.Name, () => server.State == InstanceState.Stopped, server.Instance.StartAsync);
         try
         {
             var response = await server.SendAsync(HttpMethod.Put, $"{DebugRoot}/crash", null, cancellationToken).ConfigureAwait(false);

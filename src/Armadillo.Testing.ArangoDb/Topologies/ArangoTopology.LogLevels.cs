@@ -21,7 +21,6 @@ public abstract partial class ArangoTopology
         var previousLevels = new Dictionary<(ArangoServer Server, string Topic), string>();
         return Changes.ApplyAsync(
             $"log level {topic}={level.ToString().ToLowerInvariant()} of {string.Join(", ", selected.Select(s => s.Name))}",
-            subject: $"log level {topic}",
             token => Changes.LogLevels.ApplyAsync(previousLevels, SetAllAsync, token),
             token => Changes.LogLevels.UndoAsync(previousLevels, RestoreAllAsync, token),
             cancellationToken);

@@ -79,10 +79,8 @@ public sealed class MongoDbServer : IRecordableResource
             throw new InvalidOperationException($"{Instance.Name} has no secondary. Set {nameof(MongoDbSpec.Members)} in its spec to 3.");
         }
 
+        Topology.ThrowIfTestShares("An election of the primary");
         var primary = await WaitForPrimaryAsync(null, cancellationToken).ConfigureAwait(false);
-
-        // Any member may lead, so there is nothing to undo.
-        Topology.AddChangeOfTest("an election of the primary", subject: Instance.Name, isActive: static () => false, undoAsync: null);
         await MongoConnection.RunAsync(primary, new("replSetStepDown", StepDownSeconds), cancellationToken).ConfigureAwait(false);
         return await Topology.WaitForNewLeaderAsync(primary, null, cancellationToken).ConfigureAwait(false);
     }

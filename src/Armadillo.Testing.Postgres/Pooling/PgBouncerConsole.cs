@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -18,7 +17,6 @@ public sealed class PgBouncerConsole
     private const int ProtocolVersion = 196608;
     private const int MaxMessageLength = 16 * 1024 * 1024;
 
-    private readonly ConcurrentDictionary<string, bool> _pausedDatabases = [];
     private readonly int _port;
     private readonly string _user;
     private readonly string _password;
@@ -63,6 +61,8 @@ public sealed class PgBouncerConsole
     /// <summary>Waits for the running transactions of a database and holds new ones until <see cref="ResumeAsync"/>. Clients only notice a delay, however long it is.</summary>
     public async Task PauseAsync(string database, CancellationToken cancellationToken = default)
     {
+        Topology?.ThrowIfTestShares("A pause in PgBouncer");
+
         // PgBouncer disconnects clients that have to wait, which otherwise shows that a pool has no connection left.
         var configuration = await ExecuteAsync("SHOW CONFIG", cancellationToken).ConfigureAwait(false);
         if (configuration.First(row => row["key"] == "query_wait_timeout")["value"] is { } waitTimeout and not "0")
@@ -72,16 +72,13 @@ public sealed class PgBouncerConsole
         }
 
         await ExecuteAsync($"PAUSE {PostgresAccess.Quote(database)}", cancellationToken).ConfigureAwait(false);
-        var pause = $"the pause of {database} in PgBouncer";
-        _pausedDatabases[database] = true;
-        Topology?.AddChangeOfTest(pause, pause, () => _pausedDatabases.ContainsKey(database), token => ResumeAsync(database, token));
     }
 
     /// <summary>Lets the clients of a paused database continue.</summary>
     public async Task ResumeAsync(string database, CancellationToken cancellationToken = default)
     {
+        Topology?.ThrowIfTestShares("Ending a pause in PgBouncer");
         await ExecuteAsync($"RESUME {PostgresAccess.Quote(database)}", cancellationToken).ConfigureAwait(false);
-        _pausedDatabases.TryRemove(database, out _);
         if (_waitTimeout is not null && (await ExecuteAsync("SHOW DATABASES", cancellationToken).ConfigureAwait(false)).All(row => row["paused"] == "0"))
         {
             await WaitUntilServedAsync(TimeSpan.FromSeconds(double.Parse(_waitTimeout, CultureInfo.InvariantCulture)), cancellationToken).ConfigureAwait(false);

@@ -15,9 +15,6 @@ public sealed class PostgresReplica
     private readonly PostgresServer _primary;
     private readonly int _index;
 
-    /// <summary>Whether a test that shares the servers has paused the replay, as opposed to the fixture.</summary>
-    private volatile bool _isPausedByTest;
-
     internal PostgresReplica(PostgresServer primary, Instance instance, int index)
     {
         _primary = primary;
@@ -63,8 +60,7 @@ public sealed class PostgresReplica
     public async Task PromoteAsync(CancellationToken cancellationToken = default)
     {
         await ThrowUnlessReplicaAsync(cancellationToken).ConfigureAwait(false);
-        var promotion = $"the promotion of {Instance.Name}";
-        _primary.Topology.AddChangeOfTest(promotion, subject: promotion, isActive: static () => true, undoAsync: null);
+        _primary.Topology.ThrowIfTestShares($"Promoting {Instance.Name}");
         var query = string.Create(CultureInfo.InvariantCulture, $"SELECT pg_promote(true, {PromotionSeconds})");
         var results = await _primary.Topology
             .CancelOnCrashAsync(token => Client.QueryAsync(query, row => row.GetBoolean(0), token), cancellationToken)
@@ -80,12 +76,7 @@ public sealed class PostgresReplica
     public async Task PauseReplayAsync(CancellationToken cancellationToken = default)
     {
         await ThrowUnlessReplicaAsync(cancellationToken).ConfigureAwait(false);
-        if (!(await ReplicaStatus.ReadAsync(Client, cancellationToken).ConfigureAwait(false)).IsPaused || _isPausedByTest)
-        {
-            var pause = $"the pause of {Instance.Name}";
-            _isPausedByTest = _primary.Topology.IsShared();
-            _primary.Topology.AddChangeOfTest(pause, subject: pause, () => _isPausedByTest, ResumeReplayAsync);
-        }
+        _primary.Topology.ThrowIfTestShares($"Pausing the replay on {Instance.Name}");
 
         // That is only a request, and the record that is being replayed would still take effect.
         await Client.ExecuteAsync(["SELECT pg_wal_replay_pause()"], cancellationToken).ConfigureAwait(false);
@@ -103,8 +94,8 @@ public sealed class PostgresReplica
     public async Task ResumeReplayAsync(CancellationToken cancellationToken = default)
     {
         await ThrowUnlessReplicaAsync(cancellationToken).ConfigureAwait(false);
+        _primary.Topology.ThrowIfTestShares($"Resuming the replay on {Instance.Name}");
         await Client.ExecuteAsync(["SELECT pg_wal_replay_resume()"], cancellationToken).ConfigureAwait(false);
-        _isPausedByTest = false;
     }
 
     /// <inheritdoc/>

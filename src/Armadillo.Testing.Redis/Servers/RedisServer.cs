@@ -98,8 +98,7 @@ public sealed class RedisServer : IRecordableResource
     public async Task PromoteAsync(CancellationToken cancellationToken = default)
     {
         await ReadReplicaStateAsync(cancellationToken).ConfigureAwait(false);
-        var promotion = $"the promotion of {Instance.Name}";
-        Topology.AddChangeOfTest(promotion, subject: promotion, isActive: static () => true, undoAsync: null);
+        Topology.ThrowIfTestShares($"Promoting {Instance.Name}");
         await ExecuteAsync(0, ["REPLICAOF", "NO", "ONE"], cancellationToken).ConfigureAwait(false);
     }
 

@@ -9,7 +9,7 @@ public sealed class NextTestTests
 {
     [Fact]
     [Slow]
-    public async Task A_point_a_maintenance_and_a_crash_end_with_a_test_that_shares_the_cluster()
+    public async Task A_point_a_maintenance_and_a_crash_are_refused_to_a_test_that_shares_the_cluster()
     {
         await using var tests = new TestSeries<Cluster>(() => new());
         var fixture = tests.Fixture;
@@ -17,25 +17,20 @@ public sealed class NextTestTests
 
         await tests.RunAsync(ChangeAsync, [fixture], sharing);
 
-        await tests.RunAsync(CheckAsync, [fixture], sharing);
-
         async Task ChangeAsync()
         {
-            await fixture.FailurePoints.SetAsync(fixture.DbServers[0], "RocksDBCollection::insertFail1Always");
-            await fixture.Cluster.StartMaintenanceAsync();
-            await fixture.FailurePoints.CrashAsync(fixture.DbServers[1]);
-            await Assert.ThrowsAsync<InvalidOperationException>(
-                () => fixture.Cluster.RestartWithAsync(fixture.DbServers[0], StartupOptions.None));
-        }
+            await AssertRefusedAsync(() => fixture.FailurePoints.SetAsync(fixture.DbServers[0], "RocksDBCollection::insertFail1Always"));
+            await AssertRefusedAsync(() => fixture.Cluster.StartMaintenanceAsync());
+            await AssertRefusedAsync(() => fixture.FailurePoints.CrashAsync(fixture.DbServers[1]));
+            await AssertRefusedAsync(() => fixture.Cluster.RestartWithAsync(fixture.DbServers[0], StartupOptions.None));
 
-        async Task CheckAsync()
-        {
             Assert.Empty(await fixture.FailurePoints.ListAsync(fixture.DbServers[0]));
             Assert.Null(await fixture.Agency.ReadAsync(AgencyPath.Supervision / "Maintenance"));
             Assert.Equal(InstanceState.Running, fixture.DbServers[1].State);
-            var notes = fixture.Topology.Events.Events.OfType<Note>();
-            Assert.Contains(notes, note => note.Text.Contains("[ExclusiveAccess]", StringComparison.Ordinal));
         }
+
+        static async Task AssertRefusedAsync(Func<Task> changeAsync) => Assert.Contains(
+            "[ExclusiveAccess]", (await Assert.ThrowsAsync<InvalidOperationException>(changeAsync)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

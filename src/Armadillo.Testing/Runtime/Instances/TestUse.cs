@@ -40,8 +40,6 @@ internal sealed class TestUse(string topology)
 
     public Visitors Visitors { get; } = new();
 
-    public SharedChanges SharedChanges { get; } = new();
-
     /// <summary>The test and the reason for which a fresh topology has replaced this one; null before that.</summary>
     public string? ReplacedBecause { get; set; }
 

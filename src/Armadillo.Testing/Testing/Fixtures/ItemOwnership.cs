@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
-using Armadillo.Testing.Instances;
 using Armadillo.Testing.Ownership;
 
 namespace Armadillo.Testing.Kits;
@@ -36,27 +35,18 @@ public static class ItemOwnership
     }
 
     /// <summary>
-    /// Undoes a change at the end of the calling test if that test shares the servers, and warns that the change can hit other tests.
-    /// Does nothing for a test with exclusive access, whose changes the kit's cleanup or reset undoes.
+    /// Refuses a change of the servers if the calling test shares them with others. Unlike a fault, a set-up may make such a change.
     /// </summary>
     /// <param name="topology">The topology.</param>
-    /// <param name="description">The change in words.</param>
-    /// <param name="subject">Equal for changes of which one overwrites another. They are undone when the last of their tests ends.</param>
-    /// <param name="isActive">Returns false once the change has been undone.</param>
-    /// <param name="undoAsync">Undoes the change; <see langword="null"/> if only a reset can, which leads to another warning.</param>
-    public static void AddChangeOfTest(
-        this Topology topology, string description, string subject, Func<bool> isActive, Func<CancellationToken, Task>? undoAsync)
+    /// <param name="change">What the test wants, for the message.</param>
+    /// <exception cref="InvalidOperationException">The test shares the servers. The message says how to have them alone.</exception>
+    public static void ThrowIfTestShares(this Topology topology, string change)
     {
         ArgumentNullException.ThrowIfNull(topology);
-        var test = TestScope.Running;
-        if (test?.Leases.All.FirstOrDefault(other => other.Topology == topology) is not { IsShared: true } lease)
+        if (TestScope.Running?.Leases.All.Any(lease => lease.IsShared && lease.Topology == topology) is true)
         {
-            return;
+            topology.Parts.Use.ThrowIfShared(change);
         }
-
-        topology.Parts.Use.SharedChanges.Add(lease, new SharedChange(description, subject, isActive, undoAsync));
-        lease.WarnOnce($"{test.TestClass.Name} shares its servers, so its change can hit other tests: {description}. "
-            + TestUse.ExclusiveAccessAdvice);
     }
 
     private static bool TryAddCallerAsVisitor(Topology topology)

@@ -44,7 +44,6 @@ internal static class TestSteps
         lease.ChangedRows.CompareResources,
         new ServersWithoutKit(lease),
         new ServerState(lease),
-        new SharedServerState(lease),
         new FailurePointResults(lease),
         new RequestPointResults(lease),
         new HeldPointsOn(lease),

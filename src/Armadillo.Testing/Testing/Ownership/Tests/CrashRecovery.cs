@@ -45,11 +45,6 @@ internal sealed class CrashRecovery : ITopologyRecovery
         await RestartAsync(testBed, baseline, cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(leases.Select(other => other.ReleaseResourcesAsync(TestOutcome.Failed)))
             .WaitAsync(testBed.CleanupTimeout, testBed.Topology.Parts.Services.Time, cancellationToken).ConfigureAwait(false);
-        foreach (var change in leases.SelectMany(other => other.Topology.Parts.Use.SharedChanges.End(other)))
-        {
-            await (change.UndoAsync?.Invoke(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
-        }
-
         await data.RestoreActiveAsync(testBed, cancellationToken).ConfigureAwait(false);
     }
 

@@ -2,7 +2,7 @@ namespace ServerTests1;
 
 public sealed class Cache : TopologyFixture<RedisSpec>;
 
-/// <summary>Each test has a numbered database of its own.</summary>
+/// <summary>Each test has the server to itself, and is followed by a reset.</summary>
 #if (isXunit)
 public sealed class SessionTests(TestRedis redis) : IClassFixture<Cache>
 {

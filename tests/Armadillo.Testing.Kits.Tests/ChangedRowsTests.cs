@@ -49,7 +49,7 @@ public sealed class ChangedRowsTests
 
         string[] rows = ["added   user  key=user:1:name, value=ada", "added   user  key=user:1:password, value=***"];
         AssertShows(exclusive, "2 rows of redis: user (2 added)", rows);
-        AssertShows(isolated, "2 rows of its TestRedis: user (2 added)", rows);
+        AssertShows(isolated, "2 rows of redis: user (2 added)", rows);
     }
 
     [Fact]

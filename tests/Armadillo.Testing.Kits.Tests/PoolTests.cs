@@ -30,18 +30,31 @@ public sealed class PoolTests
     public Task Parallel_classes_get_a_RabbitMq_server_each() => PooledClasses.CheckAsync<Pooled<RabbitMqSpec>, RabbitMqSpec>();
 
     [Fact]
-    [Needs("redis-server")]
+    [Needs("postgres")]
     public async Task Classes_with_isolated_resources_need_no_second_server()
     {
         await using var classes = new PooledClasses();
-        var isolated = typeof(Tuple<Pooled<RedisSpec>, TestRedis>);
+        var isolated = typeof(Tuple<Pooled<PostgresSpec>, TestDatabase>);
 
-        var first = (Pooled<RedisSpec>)(await classes.BeginAsync(isolated))[0];
-        var exclusive = await classes.BeginAsync<Pooled<RedisSpec>>();
-        var second = (Pooled<RedisSpec>)(await classes.BeginAsync(isolated))[0];
+        var first = (Pooled<PostgresSpec>)(await classes.BeginAsync(isolated))[0];
+        var exclusive = await classes.BeginAsync<Pooled<PostgresSpec>>();
+        var second = (Pooled<PostgresSpec>)(await classes.BeginAsync(isolated))[0];
 
         Assert.Same(first.Topology, second.Topology);
         Assert.NotSame(first.Topology, exclusive.Topology);
+    }
+
+    [Fact]
+    [Needs("redis-server")]
+    public async Task Parallel_classes_with_a_TestRedis_get_a_server_each()
+    {
+        await using var classes = new PooledClasses();
+        var testClass = typeof(Tuple<Pooled<RedisSpec>, TestRedis>);
+
+        var first = (Pooled<RedisSpec>)(await classes.BeginAsync(testClass))[0];
+        var second = (Pooled<RedisSpec>)(await classes.BeginAsync(testClass))[0];
+
+        Assert.NotSame(first.Topology, second.Topology);
     }
 
     [Fact]

@@ -141,13 +141,14 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
         var server = system.GetServer<MongoDbServer>();
         var descriptors = $"/proc/{server.Instance.ProcessId}/fd";
         var before = Directory.GetFiles(descriptors).Length;
+        using var primary = await server.ConnectToPrimaryAsync(CancellationToken.None);
         for (var number = 0; number < 8; number++)
         {
-            var database = server.CreateDatabase();
+            var database = $"dropped_{number}";
             var indexes = Enumerable.Range(0, 18).Select(field => new CreateIndexModel<BsonDocument>($"{{ f{field}: 1 }}"));
-            await _customers.Database.Client.GetDatabase(database.Name).GetCollection<BsonDocument>("things").Indexes
+            await _customers.Database.Client.GetDatabase(database).GetCollection<BsonDocument>("things").Indexes
                 .CreateManyAsync(indexes);
-            await server.DropAsync(database);
+            await server.DroppedFiles.DropAsync(primary, database, CancellationToken.None);
         }
 
         await system.Topology.WaitForAsync(

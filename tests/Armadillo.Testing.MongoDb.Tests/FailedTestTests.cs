@@ -12,7 +12,7 @@ namespace Armadillo.Testing.MongoDb.Tests;
 public sealed class FailedTestTests(SharedSeries<FailedTestTests.Quiet> shared) : IClassFixture<SharedSeries<FailedTestTests.Quiet>>
 {
     [Fact]
-    public async Task A_failed_test_shows_the_documents_of_the_server_or_of_its_own_database()
+    public async Task A_failed_test_shows_the_documents_of_the_server()
     {
         var id = ObjectId.GenerateNewId();
         var series = shared.Tests;
@@ -22,15 +22,9 @@ public sealed class FailedTestTests(SharedSeries<FailedTestTests.Quiet> shared) 
             await InsertAsync(series.Fixture.ConnectionString);
             Assert.Fail("on purpose");
         });
-        var isolated = await series.RunFailingAsync<TestMongoDb>(async database =>
-        {
-            await InsertAsync(database.ConnectionString);
-            await InsertAsync(database.ConnectionString.Replace(database.Name, "of_another_test", StringComparison.Ordinal));
-        });
 
-        Assert.Contains("the test has changed 1 row of its TestMongoDb: orders (1 added)", isolated, StringComparison.Ordinal);
         Assert.Contains("the test has changed 1 row of mongo", exclusive, StringComparison.Ordinal);
-        Assert.All([isolated, exclusive], text => Assert.Contains($"orders  _id.$oid={id}, product=tea", text, StringComparison.Ordinal));
+        Assert.Contains($"orders  _id.$oid={id}, product=tea", exclusive, StringComparison.Ordinal);
 
         async Task InsertAsync(string url)
         {
@@ -41,34 +35,7 @@ public sealed class FailedTestTests(SharedSeries<FailedTestTests.Quiet> shared) 
     }
 
     [Fact]
-    public async Task A_write_beside_the_database_of_a_test_gets_one_warning()
-    {
-        // The watch of the shared server may have given its one warning for another test.
-        var server = shared.Tests.Fixture.Server;
-        var watch = new SharedDatabaseWatch(server);
-
-        await shared.Tests.RunFailingAsync<TestMongoDb>(async database =>
-        {
-            using var client = new MongoClient(database.ConnectionString);
-            using var primary = await server.ConnectToPrimaryAsync(CancellationToken.None);
-            var position = (await watch.BeginAsync(CancellationToken.None))!;
-            foreach (var name in (string[])[database.Name, $"{database.Name}_archive", "bookstore", "library"])
-            {
-                using var session = await client.StartSessionAsync();
-                session.StartTransaction();
-                await client.GetDatabase(name).GetCollection<BsonDocument>("books").InsertOneAsync(session, []);
-                await session.CommitTransactionAsync();
-                await watch.EndAsync(primary, position, CancellationToken.None);
-            }
-        });
-
-        var warnings = server.Topology.Events.Events.OfType<Note>().Select(note => note.Text)
-            .Where(text => text.Contains(".books was written", StringComparison.Ordinal)).Distinct();
-        Assert.Contains("the database bookstore", Assert.Single(warnings), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_failed_test_shows_GUIDs_as_the_application_writes_them_and_no_routine_log()
+    public async Task A_failed_test_shows_GUIDs_as_the_application_writes_them()
     {
         var (id, owner) = (Guid.NewGuid(), Guid.NewGuid());
         var series = shared.Tests;
@@ -84,7 +51,6 @@ public sealed class FailedTestTests(SharedSeries<FailedTestTests.Quiet> shared) 
         });
 
         Assert.Contains($"plants  _id={id}, owners[0]={owner}", output, StringComparison.Ordinal);
-        Assert.DoesNotContain("Connection accepted", output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -100,28 +100,6 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
             (await Assert.ThrowsAsync<TException>(() => mongo.Instance.FailurePoints.SetAsync(name, fail))).Message;
     }
 
-    [Fact]
-    [Needs("mongod")]
-    public async Task Dropping_the_database_of_a_test_aborts_only_its_own_open_transaction()
-    {
-        var other = mongo.CreateDatabase();
-        var client = _orders.Database.Client;
-        var ofOther = client.GetDatabase(other.Name).GetCollection<BsonDocument>("orders");
-        await ofOther.InsertOneAsync([]);
-        using var abandoned = await client.StartSessionAsync();
-        using var running = await client.StartSessionAsync();
-        abandoned.StartTransaction();
-        running.StartTransaction();
-        await ofOther.InsertOneAsync(abandoned, []);
-        await _orders.InsertOneAsync(running, []);
-
-        await mongo.DropAsync(other);
-
-        await running.CommitTransactionAsync();
-        Assert.Equal(0, await ofOther.CountDocumentsAsync(new BsonDocument()));
-        Assert.Equal(1, await _orders.CountDocumentsAsync(new BsonDocument()));
-    }
-
     private async Task<List<bool>> InsertAsync(int count)
     {
         var results = new List<bool>();
@@ -131,6 +109,36 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
         }
 
         return results;
+    }
+}
+
+public sealed class TestMongoDbTests(TestMongoDb database) : IClassFixture<TestMongoDbTests.WithIndex>
+{
+    [Theory]
+    [Needs("mongod")]
+    [InlineData("ada")]
+    [InlineData("bob")]
+    public async Task A_test_has_the_indexes_of_the_baseline_and_no_documents_of_others_in_any_database(string name)
+    {
+        using var client = new MongoClient(database.ConnectionString);
+        var users = client.GetDatabase(database.Name).GetCollection<BsonDocument>("users");
+        var books = client.GetDatabase("bookstore").GetCollection<BsonDocument>("books");
+
+        await users.InsertOneAsync(new("name", name));
+        await books.InsertOneAsync([]);
+
+        await Assert.ThrowsAsync<MongoWriteException>(() => users.InsertOneAsync(new("name", name)));
+        Assert.Equal(1, await books.CountDocumentsAsync("{}"));
+    }
+
+    public sealed class WithIndex : MongoDbFixture
+    {
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+        {
+            using var client = new MongoClient(ConnectionString);
+            var index = new CreateIndexModel<BsonDocument>("{ name: 1 }", new CreateIndexOptions { Unique = true });
+            await client.GetDatabase("test").GetCollection<BsonDocument>("users").Indexes.CreateOneAsync(index, null, cancellationToken);
+        }
     }
 }
 

@@ -96,24 +96,23 @@ public sealed class AddressFailoverTests(SharedSeries<AddressFailoverTests.Clust
     }
 
     [Fact]
-    public async Task The_pauses_of_a_test_that_shares_its_servers_end_with_it()
+    public async Task A_test_that_shares_its_servers_can_neither_pause_nor_promote()
     {
         var tests = series.Tests;
         var fixture = tests.Fixture;
         var sharing = typeof(Tuple<Cluster, TestDatabase>);
 
-        await tests.RunAsync(PauseAsync, [fixture], sharing);
+        await tests.RunAsync(ChangeAsync, [fixture], sharing);
 
-        await tests.RunAsync(CheckAsync, [fixture], sharing);
+        static async Task AssertRefusedAsync(Func<Task> changeAsync) => Assert.Contains(
+            "[ExclusiveAccess]", (await Assert.ThrowsAsync<InvalidOperationException>(changeAsync)).Message, StringComparison.Ordinal);
 
-        async Task PauseAsync()
+        async Task ChangeAsync()
         {
-            await fixture.Server.Replicas[0].PauseReplayAsync();
-            await fixture.Server.PgBouncerConsole!.PauseAsync(fixture.Server.Queue.MainDatabase.Name);
-        }
+            await AssertRefusedAsync(() => fixture.Server.Replicas[0].PauseReplayAsync());
+            await AssertRefusedAsync(() => fixture.Server.Replicas[0].PromoteAsync());
+            await AssertRefusedAsync(() => fixture.Server.PgBouncerConsole!.PauseAsync(fixture.Server.Queue.MainDatabase.Name));
 
-        async Task CheckAsync()
-        {
             var replica = fixture.Server.Queue.MainDatabase.Replicas[0];
             Assert.False(await replica.ExecuteScalarAsync<bool>("SELECT pg_get_wal_replay_pause_state() = 'paused'"));
             Assert.All(await fixture.Server.PgBouncerConsole!.ExecuteAsync("SHOW DATABASES"), row => Assert.Equal("0", row["paused"]));

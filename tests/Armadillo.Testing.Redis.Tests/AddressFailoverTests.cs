@@ -33,14 +33,14 @@ public sealed class AddressFailoverTests
 
         await RunAsync(async (server, replica, old) =>
         {
-            var database = await server.TakeDatabaseAsync(CancellationToken.None);
+            var database = new TestRedis(server);
 
             await server.FailOverBehindAddressAsync(keepConnections: true);
 
             Assert.Equal(real, await ObserveAsync(old, server.ConnectionString));
             Assert.Equal("2", await replica.ExecuteAsync("GET", "counter"));
             await Assert.ThrowsAsync<InvalidOperationException>(() => server.FailOverBehindAddressAsync());
-            await server.ReturnDatabaseAsync(database);
+            Assert.Equal("3", await database.ExecuteAsync("INCR", "counter"));
         });
 
         await RunAsync(async (server, replica, old) =>

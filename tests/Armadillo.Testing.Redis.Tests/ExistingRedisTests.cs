@@ -59,14 +59,12 @@ public sealed class ExistingRedisTests : IAsyncLifetime
 
         await tests.RunAsync(async () =>
         {
-            var database = await tests.Fixture.Server.TakeDatabaseAsync(CancellationToken.None);
+            var database = new TestRedis(tests.Fixture.Server);
             await using (var client = await ConnectionMultiplexer.ConnectAsync(database.ConnectionString))
             {
                 await database.FailurePoints.SetAsync(Requests.Writing("cart"), RedisErrors.ReadOnly.Once());
                 await Assert.ThrowsAsync<RedisServerException>(() => client.GetDatabase().StringSetAsync("cart", "1"));
             }
-
-            await tests.Fixture.Server.ReturnDatabaseAsync(database);
         });
     }
 
@@ -79,35 +77,39 @@ public sealed class ExistingRedisTests : IAsyncLifetime
         await using var other = runs[1];
         var first = await one.TakeAsync<TestRedis>();
         await first.ExecuteAsync("SET", "mine", "1");
-        Assert.Equal(3, runs.Select(run => run.Instance.Access["url"]).Append(first.Url).Distinct().Count());
+        Assert.NotEqual(first.Number, (await other.TakeAsync<TestRedis>()).Number);
         Assert.Contains(",abortConnect=false", other.Instance.Access["connectionString"], StringComparison.Ordinal);
         Assert.Matches(@"^redis: database \d: keys=1\s+redis: string mine [^\n]*$", await one.DescribeAsync("Redis keys"));
         Assert.Equal("", await other.DescribeAsync("Redis keys"));
 
-        var waiting = other.TakeAsync<TestRedis>();
-        await one.ReturnAsync(first);
-        var second = await waiting;
+        var last = await KitTopology.StartAsync(Spec);
+        var number = last.Get<RedisServer>().MainDatabase;
+        await last.Get<RedisServer>().ExecuteAsync("SET", "key", "1");
+        var waiting = KitTopology.StartAsync(Spec);
+        await last.DisposeAsync();
+        await using var next = await waiting;
 
-        Assert.Equal((first.Number, "0"), (second.Number, await second.ExecuteAsync("DBSIZE")));
-        await second.ExecuteAsync("SET", "never-returned", "1");
+        var second = await next.TakeAsync<TestRedis>();
+        Assert.Equal((number, "0"), (second.Number, await second.ExecuteAsync("DBSIZE")));
     }
 
     [Fact]
     public async Task Keys_are_left_alone_once_the_claim_is_lost_and_a_full_server_says_so()
     {
         var run = await KitTopology.StartAsync(Spec);
-        var (first, second) = (await run.TakeAsync<TestRedis>(), await run.TakeAsync<TestRedis>());
         await run.Get<RedisServer>().ExecuteAsync("SET", "key", "1");
-        await first.ExecuteAsync("SET", "key", "1");
-        await second.ExecuteAsync("SET", "key", "1");
+        await Foreign.ExecuteAsync(1, ["SET", "foreign", "1"], CancellationToken.None);
+        await Foreign.ExecuteAsync(2, ["SET", "foreign", "1"], CancellationToken.None);
         _digest = await Foreign.ExecuteAsync("DEBUG", "DIGEST");
         await Foreign.ExecuteAsync("CLIENT", "KILL", "TYPE", "pubsub");
 
-        var lost = await Assert.ThrowsAsync<InvalidOperationException>(() => run.ReturnAsync(first));
+        var database = run.Get<RedisServer>().Lease!.Database;
+        var lost = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => database.TryReplaceKeysAsync([], _ => false, CancellationToken.None));
         await run.DisposeAsync();
         var full = await Assert.ThrowsAnyAsync<Exception>(() => KitTopology.StartAsync(Spec));
 
-        Assert.Contains("claimed database 2", lost.Message, StringComparison.Ordinal);
+        Assert.Contains("claimed database 3", lost.Message, StringComparison.Ordinal);
         Assert.Contains("claimed by tests: none; not empty: 1, 2, 3, 4", full.Message, StringComparison.Ordinal);
     }
 

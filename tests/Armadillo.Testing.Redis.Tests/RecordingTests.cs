@@ -34,7 +34,8 @@ public sealed class RecordingTests(RedisServer server, TestRedis database) : ICl
             await redis.StringGetAsync("user:last");
         });
 
-        Assert.Equal(await ReadCommandsAsync(lines, last: "GET user:last"), sent.Select(entry => entry.Statement.Source ?? entry.Text));
+        var monitored = await ReadCommandsAsync(lines, first: "user:ann", last: "GET user:last");
+        Assert.Equal(monitored, sent.Select(entry => entry.Statement.Source ?? entry.Text));
         Assert.Equal(
             """
             redis: SET user:?
@@ -70,12 +71,13 @@ public sealed class RecordingTests(RedisServer server, TestRedis database) : ICl
         Assert.DoesNotContain(':', sent[0].Text);
     }
 
-    private async Task<List<string>> ReadCommandsAsync(StreamReader monitor, string last)
+    private async Task<List<string>> ReadCommandsAsync(StreamReader monitor, string first, string last)
     {
         var commands = new List<string>();
         while (commands.LastOrDefault() != last && await monitor.ReadLineAsync() is { } line)
         {
-            if (Regex.Match(line, $@"\[{database.Number} .*?\] (?!""(?:SELECT|PING|INFO))(.*)") is { Success: true } command)
+            if (Regex.Match(line, $@"\[{database.Number} .*?\] (?!""(?:SELECT|PING|INFO))(.*)") is { Success: true } command
+                && (commands.Count > 0 || line.Contains(first, StringComparison.Ordinal)))
             {
                 commands.Add(command.Groups[1].Value.Replace("\"", "", StringComparison.Ordinal));
             }

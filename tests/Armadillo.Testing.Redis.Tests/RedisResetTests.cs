@@ -39,7 +39,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
                 Fast("PERSIST session"),
                 Fast("EXPIRE text 1000"),
                 Fast("RENAME hash k#"),
-                Fast("MOVE text 999"),
+                Fast("MOVE text 15"),
                 Fast("SWAPDB 0 5"),
                 Fast("FLUSHDB"),
                 Fast("FLUSHALL"),
@@ -180,12 +180,6 @@ public sealed class RedisResetTests(ITestOutputHelper output)
         Assert.Equal("", await tests.RunAsync(() => RunAsync(server, "SET text hello")));
 
         Assert.Null(await server.ExecuteAsync("GET", "text"));
-
-        var own = await server.TakeDatabaseAsync(CancellationToken.None);
-        await own.ExecuteAsync("DEBUG", "POPULATE", "3000");
-        await server.ReturnDatabaseAsync(own);
-
-        Assert.Equal("0", await own.ExecuteAsync("DBSIZE"));
     }
 
     /// <summary>In the commands, <c>#</c> stands for a random number.</summary>

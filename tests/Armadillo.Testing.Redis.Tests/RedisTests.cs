@@ -1,25 +1,35 @@
-using System.Text.RegularExpressions;
+using Armadillo.Testing.Tests.Baselines;
 using StackExchange.Redis;
 
 namespace Armadillo.Testing.Redis.Tests;
 
 public sealed class Cache : TopologyFixture<RedisSpec>;
 
-/// <summary>Tests that ask only for a database of their own run in parallel.</summary>
-public sealed class RedisTests(TestRedis redis) : IClassFixture<Cache>
+public sealed class RedisTests(TestRedis redis) : IClassFixture<RedisServerTests.FilledCache>
 {
     [Theory]
     [InlineData("one")]
     [InlineData("two")]
-    public async Task Each_test_has_an_empty_database_of_its_own(string value)
+    public async Task Each_test_has_the_keys_of_the_baseline_and_none_of_others_in_any_database(string value)
     {
         await using var client = await ConnectionMultiplexer.ConnectAsync(redis.ConnectionString);
         var database = client.GetDatabase();
 
         Assert.True(await database.StringSetAsync("key", value, when: When.NotExists));
+        Assert.True(await client.GetDatabase(5).StringSetAsync("key", value, when: When.NotExists));
 
         Assert.Equal((value, redis.Number), ((string?)await database.StringGetAsync("key"), database.Database));
-        Assert.Equal("1", await redis.ExecuteAsync("DBSIZE"));
+        Assert.Equal("open", await redis.ExecuteAsync("GET", "shop"));
+    }
+
+    [Fact]
+    public async Task A_fixture_without_a_reset_refuses_a_TestRedis()
+    {
+        await using var tests = new TestSeries<RedisFixture>(() => new() { TestsShareData = true });
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => tests.TryRunAsync<TestRedis>(_ => Task.CompletedTask));
+
+        Assert.Contains("Remove TestsShareData", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -64,35 +74,6 @@ public sealed class RedisServerTests(RedisServer server) : IClassFixture<RedisSe
 
         await client.GetDatabase(int.Parse(database)).StringSetAsync("shop", "closed");
         await server.Instance.KillAsync();
-    }
-
-    [Fact]
-    public async Task The_server_looks_for_expired_keys_in_every_database_about_as_often_as_by_default()
-    {
-        var info = await server.ExecuteAsync("INFO", "server");
-        var skipsEmptyDatabases = Version.Parse(Regex.Match(info!, @"redis_version:(\d+\.\d+)").Groups[1].Value) >= new Version(7, 4);
-
-        Assert.Equal(skipsEmptyDatabases ? "hz\n10" : "hz\n500", await server.ExecuteAsync("CONFIG", "GET", "hz"));
-    }
-
-    [Fact]
-    public async Task A_FLUSHALL_that_hits_the_databases_of_two_tests_is_reported()
-    {
-        var alone = await server.TakeDatabaseAsync(CancellationToken.None);
-        await alone.ExecuteAsync("FLUSHALL");
-        await server.ReturnDatabaseAsync(alone);
-        var victim = await server.TakeDatabaseAsync(CancellationToken.None);
-        var culprit = await server.TakeDatabaseAsync(CancellationToken.None);
-        await culprit.ExecuteAsync("FLUSHALL");
-        await server.ReturnDatabaseAsync(culprit);
-        Assert.Empty(ListWarnings());
-
-        await server.ReturnDatabaseAsync(victim);
-
-        Assert.Contains("[ExclusiveAccess]", Assert.Single(ListWarnings()).Text, StringComparison.Ordinal);
-
-        IEnumerable<Note> ListWarnings() =>
-            server.Topology.Events.Events.OfType<Note>().Where(note => note.Text.Contains("FLUSHALL", StringComparison.Ordinal));
     }
 
     public sealed class FilledCache : TopologyFixture<RedisSpec>

@@ -15,7 +15,4 @@ internal static class MongoUrl
         var source = password is null ? "" : $"&authSource={MongoConnection.Admin}";
         return $"mongodb://{login}{string.Join(',', addresses)}/{Uri.EscapeDataString(database)}?{topology}{source}";
     }
-
-    public static string WithDatabase(string url, string database) =>
-        $"{url[..url.LastIndexOf('/')]}/{Uri.EscapeDataString(database)}{url[url.LastIndexOf('?')..]}";
 }

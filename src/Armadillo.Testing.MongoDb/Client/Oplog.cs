@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb.Protocol;
@@ -56,31 +55,6 @@ internal static class Oplog
         }
 
         return (changes, entries[^1]["ts"]);
-    }
-
-    /// <summary>Returns the first changes after a position in those databases of users whose names lack a text.</summary>
-    public static async Task<List<OplogChange>> SampleOutsideAsync(
-        MongoConnection primary, BsonValue position, string text, CancellationToken cancellationToken)
-    {
-        const int MaxEntries = 1000;
-        var ignored = new Regex($@"^(admin\.|config\.|[^.]*{Regex.Escape(text)}|$)");
-        var isOutside = new BsonDocument("ns", new BsonDocument("$not", new BsonRegularExpression(ignored.ToString())));
-        var filter = new BsonDocument
-        {
-            { "ts", new BsonDocument("$gt", position) },
-            { "$or", new BsonArray { isOutside, new BsonDocument("o.applyOps", new BsonDocument("$elemMatch", isOutside)) } },
-        };
-        var command = new BsonDocument
-        {
-            { "find", Collection }, { "filter", filter }, { "projection", _projection }, { "limit", MaxEntries },
-        };
-        var changes = new List<OplogChange>();
-        foreach (var entry in await primary.ReadAsync(Database, command, cancellationToken).ConfigureAwait(false))
-        {
-            Add(entry, changes);
-        }
-
-        return changes.FindAll(change => !ignored.IsMatch(change.Collection.ToString()));
     }
 
     private static void Add(BsonDocument entry, List<OplogChange> changes)

@@ -22,16 +22,6 @@ internal static class Transactions
         return await AbortAsync(primary, open, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <param name="primary">The primary.</param>
-    /// <param name="database">Only those that hold a lock in this database are aborted.</param>
-    /// <param name="cancellationToken">A token to cancel the operation.</param>
-    /// <returns>How many there were.</returns>
-    public static async Task<int> AbortAsync(MongoConnection primary, string database, CancellationToken cancellationToken)
-    {
-        var sessions = await FindHoldersAsync(primary, database, cancellationToken).ConfigureAwait(false);
-        return await AbortAsync(primary, sessions, cancellationToken).ConfigureAwait(false);
-    }
-
     private static async Task<int> AbortAsync(MongoConnection primary, List<BsonValue> sessions, CancellationToken cancellationToken)
     {
         if (sessions.Count > 0)
@@ -54,24 +44,5 @@ internal static class Transactions
               { $project: { _id: 0, id: '$lsid.id', uid: '$lsid.uid', number: '$transaction.parameters.txnNumber' } }] }
             """);
         return [.. await primary.ReadAsync(MongoConnection.Admin, command, cancellationToken).ConfigureAwait(false)];
-    }
-
-    /// <summary>Only the lock table says which database an idle transaction uses.</summary>
-    private static async Task<List<BsonValue>> FindHoldersAsync(
-        MongoConnection primary, string database, CancellationToken cancellationToken)
-    {
-        var all = await FindAllAsync(primary, cancellationToken).ConfigureAwait(false);
-        if (all.Count == 0)
-        {
-            return all;
-        }
-
-        var table = await primary.RunAsync(MongoConnection.Admin, new("lockInfo", 1), cancellationToken).ConfigureAwait(false);
-        var holders = table["lockInfo"].AsBsonArray
-            .Where(resource => resource["resourceId"].AsString.EndsWith($", {database}}}", StringComparison.Ordinal))
-            .SelectMany(resource => resource["granted"].AsBsonArray)
-            .Select(grant => grant.AsBsonDocument.GetValue("debugInfo", "").ToString()!).ToList();
-        return all.FindAll(session => session["id"].AsBsonBinaryData.ToGuid(GuidRepresentation.Standard).ToString() is var id
-            && holders.Exists(holder => holder.Contains(id, StringComparison.OrdinalIgnoreCase)));
     }
 }

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.MongoDb;
 
 /// <summary>
-/// A running MongoDB server or replica set. Test classes that ask for a <see cref="TestMongoDb"/> get one for each test, and run on the
-/// server in parallel. Fixtures with equal specs share one server.
+/// A running MongoDB server or replica set. A test that asks for a <see cref="TestMongoDb"/> has the server to itself, and is followed by
+/// a reset. Classes run in parallel on a pool of servers.
 /// </summary>
 public class MongoDbFixture : TopologyFixture<MongoDbSpec>
 {

@@ -8,15 +8,11 @@ using MongoDB.Bson.IO;
 namespace Armadillo.Testing.MongoDb.Records;
 
 /// <summary>Reads the documents of the clients' collections from the primary.</summary>
-/// <param name="server">The server.</param>
-/// <param name="isolated">The only database to read; null for all.</param>
-internal sealed class MongoDbRecords(MongoDbServer server, TestMongoDb? isolated = null) : RecordReader
+internal sealed class MongoDbRecords(MongoDbServer server) : RecordReader
 {
     private static readonly JsonWriterSettings _json = new() { OutputMode = JsonOutputMode.RelaxedExtendedJson };
 
     public override int HighestLimit => int.MaxValue;
-
-    public override bool StartsEmpty => true;
 
     /// <summary>Returns the names of the collections and views in some databases, or else in all.</summary>
     public static async Task<IEnumerable<string>> ListNamesAsync(
@@ -31,7 +27,7 @@ internal sealed class MongoDbRecords(MongoDbServer server, TestMongoDb? isolated
     /// <summary>The shell has no environment variable for a password, but its scripts can read any.</summary>
     public override ConnectCommand GetConnectCommand()
     {
-        var url = isolated?.ConnectionString ?? server.ConnectionString;
+        var url = server.ConnectionString;
         return server.Instance.Access.ContainsKey("password")
             ? new("mongosh", ["--nodb", "--shell", "--eval", "db = connect(process.env.MONGODB_URL)"]) { Password = ("MONGODB_URL", url) }
             : new("mongosh", [url]);
@@ -66,7 +62,7 @@ internal sealed class MongoDbRecords(MongoDbServer server, TestMongoDb? isolated
             }
         }
 
-        bool IsWanted(CollectionName name) => records.Wants(name.Name) && (isolated is null || name.Database == isolated.Name);
+        bool IsWanted(CollectionName name) => records.Wants(name.Name);
     }
 
     public override async Task<TableGraph?> ReadSchemaAsync(CancellationToken cancellationToken)

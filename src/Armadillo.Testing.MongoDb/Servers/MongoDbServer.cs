@@ -1,10 +1,8 @@
-using System.Globalization;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.FailurePoints;
 using Armadillo.Testing.MongoDb.Protocol;
 using Armadillo.Testing.Recordings;
-using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb;
 
@@ -19,27 +17,19 @@ namespace Armadillo.Testing.MongoDb;
 /// <item><description>Open transactions get 1 s to end, and are then aborted. Writers wait while the baseline is
 /// captured.</description></item>
 /// <item><description>The server keeps the files of dropped collections open for snapshot reads. Whenever 150 have accumulated, the kit
-/// discards the history, so a snapshot session of a parallel test may fail. Set <c>minSnapshotHistoryWindowInSeconds</c> in <c>Settings</c>
+/// discards the history, so an older snapshot session may fail. Set <c>minSnapshotHistoryWindowInSeconds</c> in <c>Settings</c>
 /// to prevent that.</description></item>
 /// </list>
 /// </remarks>
 [ExclusiveAccess]
 public sealed class MongoDbServer : IRecordableResource
 {
-    internal const string TestPrefix = "armadillo_test_";
-
     private const int StepDownSeconds = 20;
-
-    private static readonly TimeSpan _dropTimeout = TimeSpan.FromSeconds(30);
-
-    private readonly SharedDatabaseWatch _sharedDatabases;
-    private int _databaseCount;
 
     internal MongoDbServer(Topology topology, IReadOnlyList<Instance> members, ResetExclusions exclusions, bool keepsHistory)
     {
         (Topology, Members, Exclusions) = (topology, members, exclusions);
         DroppedFiles = new DroppedFiles(members, keepsHistory);
-        _sharedDatabases = new SharedDatabaseWatch(this);
         foreach (var member in members)
         {
             member.FailurePoints.UseServer(new MemberFailurePoints(member));
@@ -96,33 +86,6 @@ public sealed class MongoDbServer : IRecordableResource
 
     internal async Task<MongoConnection> ConnectToPrimaryAsync(CancellationToken cancellationToken) => await MongoConnection
         .OpenAsync(await WaitForPrimaryAsync(null, cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
-
-    /// <summary>No name is used twice, so a late write of one test cannot reach another.</summary>
-    internal TestMongoDb CreateDatabase(BsonValue? oplogPosition = null)
-    {
-        var name = string.Create(CultureInfo.InvariantCulture, $"{TestPrefix}{Interlocked.Increment(ref _databaseCount)}");
-        return new TestMongoDb(name, MongoUrl.WithDatabase(ConnectionString, name), Members) { OplogPosition = oplogPosition };
-    }
-
-    internal async Task<TestMongoDb> CreateDatabaseAsync(CancellationToken cancellationToken) =>
-        CreateDatabase(await _sharedDatabases.BeginAsync(cancellationToken).ConfigureAwait(false));
-
-    /// <summary>Repeated, because an election may interrupt it.</summary>
-    internal Task DropAsync(TestMongoDb database) => Topology.WaitForAsync(
-        $"the database {database.Name} is dropped",
-        async token =>
-        {
-            using var primary = await ConnectToPrimaryAsync(token).ConfigureAwait(false);
-            await Transactions.AbortAsync(primary, database.Name, token).ConfigureAwait(false);
-            await DroppedFiles.DropAsync(primary, database.Name, token).ConfigureAwait(false);
-            if (database.OplogPosition is { } position)
-            {
-                await _sharedDatabases.EndAsync(primary, position, token).ConfigureAwait(false);
-            }
-
-            return true;
-        },
-        timeout: _dropTimeout);
 
     internal async Task<IReadOnlyList<string>> DescribeAsync(CancellationToken cancellationToken)
     {

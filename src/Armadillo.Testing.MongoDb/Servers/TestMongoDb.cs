@@ -1,21 +1,23 @@
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Recordings;
-using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb;
 
-/// <summary>An empty database that belongs to one test. Tests that ask for one run in parallel on the same server.</summary>
+/// <summary>
+/// The main database of a MongoDB server that one test has to itself. It has the documents and indexes of the baseline, and all databases
+/// are reset after the test.
+/// </summary>
 public sealed class TestMongoDb : IRecordableResource
 {
     private readonly IReadOnlyList<Instance> _members;
 
-    internal TestMongoDb(string name, string connectionString, IReadOnlyList<Instance> members)
+    internal TestMongoDb(MongoDbServer server)
     {
-        Name = name;
-        ConnectionString = connectionString;
-        FailurePoints = members.GetFailurePoints(name);
-        _members = members;
+        Name = server.Instance.Access["database"];
+        ConnectionString = server.ConnectionString;
+        FailurePoints = server.Members.GetFailurePoints(Name);
+        _members = server.Members;
     }
 
     /// <summary>The name of the database, for <c>GetDatabase</c>.</summary>
@@ -25,13 +27,10 @@ public sealed class TestMongoDb : IRecordableResource
     public string ConnectionString { get; }
 
     /// <summary>
-    /// The failure points that delay, pause or disconnect the commands for this database alone, on all members. Tests that set them still
-    /// run in parallel. The fixture needs <c>[ObserveConnections]</c>.
+    /// The failure points that delay, pause or disconnect the commands for this database alone, on all members. The fixture needs
+    /// <c>[ObserveConnections]</c>.
     /// </summary>
     public FailurePointSet FailurePoints { get; }
-
-    /// <summary>The position of the oplog before the test; null if nothing checks what it writes elsewhere.</summary>
-    internal BsonValue? OplogPosition { get; init; }
 
     IReadOnlyList<Instance> IRecordableResource.RecordedServers => _members;
 

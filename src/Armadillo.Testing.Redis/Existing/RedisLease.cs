@@ -1,11 +1,10 @@
-using System.Collections.Concurrent;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.Redis.Existing;
 
 /// <summary>
-/// The databases that one topology uses on an existing server. Database 0 is never among them, because every client that names none
+/// The database that one topology uses on an existing server. It is never database 0, because every client that names none
 /// writes there. Keys in an unclaimed database are never deleted: nothing proves that a killed test process wrote them all.
 /// </summary>
 internal sealed class RedisLease : IServerLease
@@ -18,21 +17,20 @@ internal sealed class RedisLease : IServerLease
     private static readonly TimeSpan _firstInterval = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan _maxInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly ConcurrentDictionary<int, ClaimedDatabase> _claimed = [];
-    private readonly ConcurrentQueue<string> _notes = [];
+    private readonly List<string> _notes = [];
     private readonly ClientWatch _clients;
     private readonly ClaimProxy _proxy;
     private readonly int _databaseCount;
+    private ClaimedDatabase? _claimed;
 
     private RedisLease(ClientWatch clients, int databaseCount)
     {
         (_clients, _databaseCount) = (clients, databaseCount);
-        _proxy = new ClaimProxy(Server.Endpoint, number => _claimed.GetValueOrDefault(number)?.Written);
+        _proxy = new ClaimProxy(Server.Endpoint, number => number == _claimed?.Number ? _claimed.Written : null);
     }
 
     public RedisAddress Server => _clients.Server;
 
-    /// <summary>The database of applications, and of tests that ask for the server.</summary>
     public ClaimedDatabase Database { get; private set; } = null!;
 
     public IReadOnlyDictionary<string, string> Access => Server.At(_proxy.Endpoint.Authority).Describe(Database.Number);
@@ -56,7 +54,7 @@ internal sealed class RedisLease : IServerLease
         var lease = new RedisLease(clients, databaseCount);
         try
         {
-            lease.Database = await lease.ClaimAsync(_startTimeout, cancellationToken).ConfigureAwait(false);
+            lease.Database = lease._claimed = await lease.ClaimAsync(cancellationToken).ConfigureAwait(false);
             return lease;
         }
         catch
@@ -67,12 +65,12 @@ internal sealed class RedisLease : IServerLease
         }
     }
 
-    /// <summary>Claims the free database with the highest number. Waits while other tests have some that they will give back.</summary>
+    /// <summary>Claims the free database with the highest number. Waits while other fixtures have some that they will give back.</summary>
     /// <exception cref="InvalidOperationException">None is free.</exception>
-    public async Task<ClaimedDatabase> ClaimAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<ClaimedDatabase> ClaimAsync(CancellationToken cancellationToken)
     {
         using var connection = await RedisConnection.OpenAsync(Server, cancellationToken).ConfigureAwait(false);
-        var deadline = Deadline.After(timeout, TimeProvider.System);
+        var deadline = Deadline.After(_startTimeout, TimeProvider.System);
         var wasHopeless = false;
         for (var interval = _firstInterval; ; interval = interval * 2 < _maxInterval ? interval * 2 : _maxInterval)
         {
@@ -80,9 +78,7 @@ internal sealed class RedisLease : IServerLease
             var others = await _clients.ListOthersAsync(connection, cancellationToken).ConfigureAwait(false);
             for (var number = _databaseCount - 1; number > 0; number--)
             {
-                var state = _claimed.ContainsKey(number)
-                    ? (Claims: 1, IsEmpty: false)
-                    : await ClaimedDatabase.InspectAsync(connection, number, cancellationToken).ConfigureAwait(false);
+                var state = await ClaimedDatabase.InspectAsync(connection, number, cancellationToken).ConfigureAwait(false);
                 if (state.Claims > 0)
                 {
                     claimed.Insert(0, number);
@@ -97,7 +93,7 @@ internal sealed class RedisLease : IServerLease
                 }
                 else if (await TryClaimAsync(number).ConfigureAwait(false) is { } free)
                 {
-                    return _claimed[number] = free;
+                    return free;
                 }
                 else
                 {
@@ -106,7 +102,7 @@ internal sealed class RedisLease : IServerLease
             }
 
             // Twice, because another process may have claimed and filled a database between the two questions about it.
-            var isHopeless = claimed.TrueForAll(number => number == Database?.Number);
+            var isHopeless = claimed.Count == 0;
             if ((isHopeless && wasHopeless) || deadline.HasPassed)
             {
                 throw new InvalidOperationException(
@@ -127,30 +123,20 @@ internal sealed class RedisLease : IServerLease
         static string Format(List<int> numbers) => numbers.Count == 0 ? "none" : string.Join(", ", numbers);
     }
 
-    public async Task ReleaseAsync(int number)
-    {
-        if (_claimed.TryRemove(number, out var database) && await database.ReleaseAsync().ConfigureAwait(false) is { } doubt)
-        {
-            _notes.Enqueue(doubt);
-        }
-    }
-
-    /// <summary>Lists the first keys of the claimed databases, and nothing of the others.</summary>
+    /// <summary>Lists the first keys of the claimed database, and nothing of the others.</summary>
     public async Task<IReadOnlyList<string>> DescribeKeysAsync(CancellationToken cancellationToken)
     {
-        var lines = new List<string>();
-        foreach (var database in _claimed.Values.OrderBy(database => database.Number))
+        using var connection = await Database.OpenAsync(cancellationToken).ConfigureAwait(false);
+        var keys = await ClaimedDatabase.ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (keys.Count == 0)
         {
-            using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
-            var keys = await ClaimedDatabase.ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
-            var questions = keys.Take(200).SelectMany(key => new Command[] { new("TYPE", key), new("TTL", key) });
-            var replies = await connection.SendAsync([.. questions], cancellationToken).ConfigureAwait(false);
-            lines.AddRange(keys.Count == 0 ? [] : [$"database {database.Number}: keys={keys.Count}"]);
-            lines.AddRange(keys.Zip(
-                replies.Chunk(2), (key, facts) => $"{facts[0].Text} {new Reply(key).Text} (expires in {facts[1].Text} s)"));
+            return [];
         }
 
-        return lines;
+        var questions = keys.Take(200).SelectMany(key => new Command[] { new("TYPE", key), new("TTL", key) });
+        var replies = await connection.SendAsync([.. questions], cancellationToken).ConfigureAwait(false);
+        var lines = keys.Zip(replies.Chunk(2), (key, facts) => $"{facts[0].Text} {new Reply(key).Text} (expires in {facts[1].Text} s)");
+        return [$"database {Database.Number}: keys={keys.Count}", .. lines];
     }
 
     public async ValueTask DisposeAsync()
@@ -158,7 +144,11 @@ internal sealed class RedisLease : IServerLease
         try
         {
             await _proxy.DisposeAsync().ConfigureAwait(false);
-            await Task.WhenAll(_claimed.Keys.Select(ReleaseAsync)).ConfigureAwait(false);
+            var claimed = Interlocked.Exchange(ref _claimed, null);
+            if (claimed is not null && await claimed.ReleaseAsync().ConfigureAwait(false) is { } doubt)
+            {
+                _notes.Add(doubt);
+            }
         }
         finally
         {

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.Redis;
 
 /// <summary>
-/// A running Redis server. Test classes that ask for a <see cref="TestRedis"/> get one for each test, and run on the server in
-/// parallel. Fixtures with equal specs share one server.
+/// A running Redis server. A test that asks for a <see cref="TestRedis"/> has the server to itself, and is followed by a reset. Classes
+/// run in parallel on a pool of servers.
 /// </summary>
 /// <example>
 /// <code>

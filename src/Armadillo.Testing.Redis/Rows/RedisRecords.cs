@@ -7,9 +7,7 @@ using Armadillo.Testing.Redis.Wire;
 namespace Armadillo.Testing.Redis.Records;
 
 /// <summary>Reads each key as a record. The keys with the same part before the first colon are one table.</summary>
-/// <param name="server">The server.</param>
-/// <param name="isolated">The only database to read; null for all.</param>
-internal sealed class RedisRecords(RedisServer server, TestRedis? isolated = null) : RecordReader
+internal sealed class RedisRecords(RedisServer server) : RecordReader
 {
     private const int ScanCount = 1000;
 
@@ -18,14 +16,12 @@ internal sealed class RedisRecords(RedisServer server, TestRedis? isolated = nul
 
     public override int HighestLimit => int.MaxValue;
 
-    public override bool StartsEmpty => true;
-
-    private int? OnlyDatabase => isolated?.Number ?? server.Lease?.Database.Number;
+    private int? OnlyDatabase => server.Lease?.Database.Number;
 
     public override ConnectCommand GetConnectCommand()
     {
         var endpoint = server.Instance.Endpoint!;
-        var access = server.DescribeAccess(OnlyDatabase ?? 0);
+        var access = server.Instance.Access;
         string[] user = access.TryGetValue("user", out var name) ? ["--user", name] : [];
         return new ConnectCommand("redis-cli", ["-h", endpoint.IdnHost, "-p", $"{endpoint.Port}", "-n", $"{OnlyDatabase ?? 0}", .. user])
         {
@@ -36,7 +32,6 @@ internal sealed class RedisRecords(RedisServer server, TestRedis? isolated = nul
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
         using var connection = await server.OpenForReadingAsync(cancellationToken).ConfigureAwait(false);
-        await NoteFlushAsync(connection, records, cancellationToken).ConfigureAwait(false);
         List<int> databases = OnlyDatabase is { } number
             ? [number]
             : [.. (await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Databases.Select(
@@ -65,25 +60,6 @@ internal sealed class RedisRecords(RedisServer server, TestRedis? isolated = nul
             // Some keys may expire before they are read, and a table that is cut must still have more records than the limit.
             bool IsBeyondLimit(string group) => (counts[group] = counts.GetValueOrDefault(group) + 1) > 2L * records.MaxRecords;
         }
-    }
-
-    /// <summary>Otherwise the report of a failed test would say that it has not written the keys which are gone.</summary>
-    private async Task NoteFlushAsync(RedisConnection connection, RecordSet records, CancellationToken cancellationToken)
-    {
-        var wasFlushed = isolated?.EarlierFlushes is { } earlier
-            && await FlushAllWatch.CountAsync(connection, cancellationToken).ConfigureAwait(false) > earlier;
-        if (!wasFlushed)
-        {
-            return;
-        }
-
-        var info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
-        if (!info.Databases.Any(database => database.Number == OnlyDatabase))
-        {
-            throw new InvalidOperationException("a FLUSHALL has emptied it during the test");
-        }
-
-        records.AddGap("the keys that a FLUSHALL has deleted during the test");
     }
 
     private static async Task AddAsync(

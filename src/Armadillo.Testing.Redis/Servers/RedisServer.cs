@@ -10,9 +10,6 @@ namespace Armadillo.Testing.Redis;
 [ExclusiveAccess]
 public sealed class RedisServer : IRecordableResource
 {
-    /// <summary>Those before it belong to applications and to tests that ask for the server.</summary>
-    private const int FirstTestDatabase = 32;
-
     private const string ListKeys = """
         local lines = {}
         for _, key in ipairs(redis.call('SCAN', 0, 'COUNT', 200)[2]) do
@@ -23,13 +20,7 @@ public sealed class RedisServer : IRecordableResource
 
     private static readonly TimeSpan _catchUpTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>For another test to give back a database of an existing server.</summary>
-    private static readonly TimeSpan _databaseTimeout = TimeSpan.FromMinutes(2);
-
     private readonly Func<IReadOnlyList<RedisServer>> _getServers;
-    private readonly SortedSet<int> _freeDatabases = [];
-    private readonly FlushAllWatch _flushes;
-    private int _nextDatabase = FirstTestDatabase;
     private (RedisServer Successor, object? Run)? _failover;
 
     internal RedisServer(Topology topology, Instance instance, ResetExclusions exclusions, Func<IReadOnlyList<RedisServer>> getServers)
@@ -39,7 +30,6 @@ public sealed class RedisServer : IRecordableResource
         Instance = instance;
         Exclusions = exclusions;
         Writes = new WriteTracker(instance);
-        _flushes = new FlushAllWatch(instance);
     }
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
@@ -60,21 +50,24 @@ public sealed class RedisServer : IRecordableResource
     /// <summary>All Redis servers of the topology, this one included.</summary>
     internal IReadOnlyList<RedisServer> Servers => _getServers();
 
-    /// <summary>The server that has the databases of its tests: after a failover its successor, until it is restarted.</summary>
+    /// <summary>The server behind its connection string: after a failover its successor, until it is restarted.</summary>
     internal RedisServer CurrentPrimary => _failover is var (successor, run) && run == Instance.GetLastRun() ? successor : this;
 
     /// <summary>Whether the reset is going to restart it, so that its primary does not have to wait for it.</summary>
     internal bool NeedsRestart { get; set; }
 
-    /// <summary>The databases that it may use on an existing server; null when this library has started the server.</summary>
+    /// <summary>The database that it may use on an existing server; null when this library has started the server.</summary>
     internal RedisLease? Lease => Instance.Plan.Lease as RedisLease;
+
+    /// <summary>The number of the database that the connection string selects.</summary>
+    internal int MainDatabase => Lease?.Database.Number ?? 0;
 
     /// <summary>Runs a command, for example <c>ExecuteAsync("SET", "key", "value")</c>.</summary>
     /// <param name="command">The command and its arguments.</param>
     /// <returns>The reply as text, a list line by line, or <see langword="null"/> when there is none.</returns>
     /// <exception cref="InvalidOperationException">Redis rejected the command. The message contains its error.</exception>
     public Task<string?> ExecuteAsync(params IReadOnlyList<string> command) =>
-        ExecuteAsync(Lease?.Database.Number ?? 0, command, CancellationToken.None);
+        ExecuteAsync(MainDatabase, command, CancellationToken.None);
 
     /// <summary>Waits until this replica has applied everything that its current primary had done before the call.</summary>
     /// <param name="timeout">The timeout. Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
@@ -138,43 +131,6 @@ public sealed class RedisServer : IRecordableResource
         ? RedisConnection.OpenAsync(lease.Server, cancellationToken)
         : RedisConnection.OpenAsync(Instance, cancellationToken);
 
-    internal Dictionary<string, string> DescribeAccess(int database) => Lease?.Server.At(Instance.Address).Describe(database)
-        ?? RedisAddress.Describe(Instance.Address, database, Instance.Access.GetValueOrDefault("password"));
-
-    internal async Task<TestRedis> TakeDatabaseAsync(CancellationToken cancellationToken)
-    {
-        if (Lease is { } lease)
-        {
-            var claimed = await lease.ClaimAsync(_databaseTimeout * Topology.TimeoutMultiplier, cancellationToken).ConfigureAwait(false);
-            return new TestRedis(this, claimed.Number);
-        }
-
-        var flushes = await _flushes.BeginAsync(cancellationToken).ConfigureAwait(false);
-        lock (_freeDatabases)
-        {
-            var number = _freeDatabases.Count > 0 ? _freeDatabases.Min : _nextDatabase++;
-            _freeDatabases.Remove(number);
-            return new TestRedis(this, number) { EarlierFlushes = flushes };
-        }
-    }
-
-    internal async Task ReturnDatabaseAsync(TestRedis database)
-    {
-        if (Lease is { } lease)
-        {
-            await lease.ReleaseAsync(database.Number).ConfigureAwait(false);
-            return;
-        }
-
-        using var connection = await RedisConnection.OpenAsync(CurrentPrimary.Instance, CancellationToken.None).ConfigureAwait(false);
-        _flushes.End(database.EarlierFlushes, await FlushAllWatch.CountAsync(connection, CancellationToken.None).ConfigureAwait(false));
-        await EmptyAsync(connection, database.Number, CancellationToken.None).ConfigureAwait(false);
-        lock (_freeDatabases)
-        {
-            _freeDatabases.Add(database.Number);
-        }
-    }
-
     internal async Task<IReadOnlyList<string>> DescribeKeysAsync(CancellationToken cancellationToken)
     {
         if (Lease is { } lease)
@@ -192,29 +148,6 @@ public sealed class RedisServer : IRecordableResource
         }
 
         return lines;
-    }
-
-    private static async Task EmptyAsync(RedisConnection connection, int database, CancellationToken cancellationToken)
-    {
-        await connection.ExecuteAsync(new Command("SELECT", database), cancellationToken).ConfigureAwait(false);
-        if (await connection.SendAsync([new Command("FLUSHDB")], cancellationToken).ConfigureAwait(false) is [{ Error: null }])
-        {
-            return;
-        }
-
-        // The settings of production often rename or forbid that command, and KEYS with it.
-        var cursor = "0";
-        do
-        {
-            var page = await connection.ExecuteAsync(new Command("SCAN", cursor, "COUNT", 1000), cancellationToken).ConfigureAwait(false);
-            cursor = page.Items![0].Text!;
-            if (page.Items[1].Items is [_, ..] keys)
-            {
-                await connection.ExecuteAsync(new Command(["DEL", .. keys.Select(key => key.Bytes!)]), cancellationToken)
-                    .ConfigureAwait(false);
-            }
-        }
-        while (cursor != "0");
     }
 
     private async Task<ReplicationState> ReadReplicaStateAsync(CancellationToken cancellationToken)

@@ -6,44 +6,37 @@ using Armadillo.Testing.Recordings;
 namespace Armadillo.Testing.Redis;
 
 /// <summary>
-/// A Redis database that belongs to one test. Tests that ask for one run in parallel on the same server. Redis does not separate the
-/// channels of publish and subscribe: give them a prefix.
+/// The main database of a Redis server that one test has to itself. It has the keys of the baseline, and the whole server is reset after
+/// the test.
 /// </summary>
 public sealed class TestRedis : IRecordableResource
 {
     private readonly RedisServer _server;
 
-    internal TestRedis(RedisServer server, int number)
+    internal TestRedis(RedisServer server)
     {
         _server = server;
-        Number = number;
-        Access = server.DescribeAccess(number);
-        FailurePoints = KitServerExtensions.GetFailurePoints([server.Instance], number.ToString(CultureInfo.InvariantCulture));
+        FailurePoints = KitServerExtensions.GetFailurePoints([server.Instance], Number.ToString(CultureInfo.InvariantCulture));
     }
 
-    /// <summary>The number of the database.</summary>
-    public int Number { get; }
+    /// <summary>The number of the database: 0, except on an existing server.</summary>
+    public int Number => _server.MainDatabase;
 
-    /// <summary>The connection string for StackExchange.Redis. Its <c>defaultDatabase</c> is this one.</summary>
-    public string ConnectionString => Access["connectionString"];
+    /// <summary>The connection string for StackExchange.Redis. It selects this database.</summary>
+    public string ConnectionString => _server.ConnectionString;
 
     /// <summary>The connection string as a URL, for clients in other languages.</summary>
-    public string Url => Access["url"];
+    public string Url => _server.Instance.Access["url"];
 
     /// <summary>
-    /// The failure points at the commands for this database alone. Tests that set them still run in parallel. The fixture needs
-    /// <c>[ObserveConnections]</c>. <see cref="ExecuteAsync"/> never hits one.
+    /// The failure points at the commands for this database alone. The fixture needs <c>[ObserveConnections]</c>.
+    /// <see cref="ExecuteAsync"/> never hits one.
     /// </summary>
     public FailurePointSet FailurePoints { get; }
 
     IReadOnlyList<Instance> IRecordableResource.RecordedServers => [_server.Instance];
 
     string IRecordableResource.RecordedDatabase => Number.ToString(CultureInfo.InvariantCulture);
-
-    /// <summary>How often the server had run <c>FLUSHALL</c> before the test; null when that is unknown.</summary>
-    internal long? EarlierFlushes { get; init; }
-
-    private Dictionary<string, string> Access { get; }
 
     /// <inheritdoc cref="RedisServer.ExecuteAsync(IReadOnlyList{string})"/>
     public Task<string?> ExecuteAsync(params IReadOnlyList<string> command) =>

@@ -16,8 +16,7 @@ internal static partial class RedisInstanceBuilder
     private const string SecretsFile = "password.conf";
 
     /// <summary>Data survives a kill of the server, as in production, but nobody waits for the disk.</summary>
-    private static readonly string[] _defaults =
-        ["--port", "{port}", "--save", "", "--appendonly", "yes", "--appendfsync", "no", "--databases", "1000"];
+    private static readonly string[] _defaults = ["--port", "{port}", "--save", "", "--appendonly", "yes", "--appendfsync", "no"];
 
     /// <summary>Without it, a primary waits 5 s for more replicas before it sends its data to the first.</summary>
     private static readonly string[] _replicationDefaults = ["--repl-diskless-sync-delay", "0"];
@@ -27,12 +26,6 @@ internal static partial class RedisInstanceBuilder
     /// has just received.
     /// </summary>
     private static readonly string[] _version7Defaults = ["--enable-debug-command", "yes", "--shutdown-on-sigterm", "force"];
-
-    /// <summary>
-    /// Before 7.4, each tick looks for expired keys in only 16 databases, even if they are empty. With the default of 10 ticks per second,
-    /// a key in one of 1,000 databases would expire up to 6 s late.
-    /// </summary>
-    private static readonly string[] _fastExpiry = ["--hz", "500"];
 
     /// <exception cref="SpecException">The spec is invalid.</exception>
     public static InstanceSpec Build(RedisSpec spec)
@@ -65,9 +58,6 @@ internal static partial class RedisInstanceBuilder
         List<string> arguments = [.. GetReplicaArguments(spec), .. spec.Arguments];
         ServerArguments.RemovePassword(arguments, "--requirepass");
         var isReplica = ServerArguments.FindReplicaOf(arguments) >= 0;
-
-        var choosesDatabases = spec.Settings.Keys.Contains("databases", StringComparer.OrdinalIgnoreCase)
-            || arguments.Contains("--databases", StringComparer.OrdinalIgnoreCase);
 
         // The port is open earlier, while the data is read after a restart.
         var hasStarted = Condition.LogLine("Ready to accept connections");
@@ -105,7 +95,6 @@ internal static partial class RedisInstanceBuilder
             [
                 "--protected-mode", "no",
                 .. FindVersion(plan) >= new Version(7, 0) ? _version7Defaults : [],
-                .. choosesDatabases || FindVersion(plan) >= new Version(7, 4) ? [] : _fastExpiry,
 
                 // Sentinel and clients connect to what a replica announces, and every primary can become one.
                 .. plan.Self.PeerPort == plan.Self.Port ? Array.Empty<string>() : ["--replica-announce-port", $"{plan.Self.PeerPort}"],

@@ -38,7 +38,7 @@ public sealed record RedisSpec : ITopologySpec
     /// <para>
     /// Load others with the setting <c>loadmodule</c>. A module that the spec names is not loaded twice, so that is also the way to change
     /// its arguments. The image's <c>redis-stack.conf</c>, <c>REDIS_ARGS</c> and <c>VALKEY_EXTRA_FLAGS</c> are not read; use
-    /// <c>Settings</c>. Search indexes work only in database 0, so their tests need the fixture instead of a <c>TestRedis</c>.
+    /// <c>Settings</c>.
     /// </para>
     /// </remarks>
     [ServerChoice(nameof(Executable), YieldsTo = [nameof(ExistingServer)])]
@@ -65,11 +65,11 @@ public sealed record RedisSpec : ITopologySpec
     /// whole server, and notes which keys the tests write. The tests' user has a random name that ends with its checksum.
     /// </para>
     /// <list type="bullet">
-    /// <item><description>The fixture and each <c>TestRedis</c> claim a database that is empty and that no other client has selected, from
-    /// the highest number down, and empty it afterwards. Database 0 is never used. A claim is a subscription to the channel
+    /// <item><description>The fixture claims a database that is empty and that no other client has selected, from
+    /// the highest number down, and empties it afterwards. Database 0 is never used. A claim is a subscription to the channel
     /// <c>armadillo-testing:database:NUMBER</c>, so it ends with its process.</description></item>
-    /// <item><description>When all databases are claimed, a test waits up to 2 minutes for one, and a fixture 30 s. Redis has 16 by
-    /// default; <c>--databases 64</c> allows more parallel tests.</description></item>
+    /// <item><description>When all databases are claimed, a fixture waits up to 30 s for one. Redis has 16 by
+    /// default; <c>--databases 64</c> allows more parallel runs.</description></item>
     /// <item><description>The reset restores the keys of the fixture's database, and the failure bundle lists only claimed databases.
     /// Tests cannot change other databases, settings, users, functions or search indexes.</description></item>
     /// <item><description>The keys of a killed test process stay, because nothing proves that nobody else has written to that database.
@@ -200,13 +200,11 @@ public sealed record RedisSpec : ITopologySpec
                 server.Writes.Dispose();
                 return ValueTask.CompletedTask;
             })
-        .WithTestResource(
-            static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database))
+        .WithMainResource(static server => new TestRedis(server))
         .WithBaseline(static server =>
             server.Lease is { } lease ? new ClaimedDatabaseBaseline(server, lease.Database) : new RedisBaseline(server))
         .WithActivityProbe(static server => server.Instance, static server => new RedisProbe(server))
         .WithRecordReader(static server => server.Instance, static server => new Records.RedisRecords(server))
-        .WithResourceReader<TestRedis>(static (server, database) => new Records.RedisRecords(server, database))
         .WithBundleSection("Redis keys", static server => server.Instance, static (server, token) => server.DescribeKeysAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");

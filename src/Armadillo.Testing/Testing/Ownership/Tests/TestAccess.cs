@@ -19,6 +19,11 @@ internal static class TestAccess
             return false;
         }
 
+        if (testBed.ResourceFactories.Any(factory => factory is MainResource && needs.Types.Contains(factory.Type)))
+        {
+            return false;
+        }
+
         if (needs.Types.Append(needs.TestClass).Any(type => type.IsDefined(typeof(ExclusiveAccessAttribute), inherit: true)))
         {
             return false;

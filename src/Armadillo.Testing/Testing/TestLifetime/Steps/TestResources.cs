@@ -1,4 +1,5 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
@@ -9,6 +10,12 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
     public static async Task<object> CreateAsync(TopologyLease lease, ITestResourceFactory factory)
     {
         LibraryWork.Enter();
+        if (factory is MainResource)
+        {
+            ThrowUnlessReset(lease, factory.Type);
+            return await factory.CreateAsync(lease.Run, lease.Run.CancellationToken).ConfigureAwait(false);
+        }
+
         lease.Topology.Parts.Use.IsCallerOnSharedData.Value = lease.SharesData && !lease.IsIsolated;
         var resource = await lease.Topology
             .CancelOnCrashAsync(token => factory.CreateAsync(lease.Run, token), lease.Run.CancellationToken).ConfigureAwait(false);
@@ -41,6 +48,19 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
 
         // The cleanup is omitted after a crash, but services must always be disposed.
         await arguments.DisposeServicesAsync(lease.TestBed, end.Problems).ConfigureAwait(false);
+    }
+
+    private static void ThrowUnlessReset(TopologyLease lease, Type resource)
+    {
+        if (lease.SharesData)
+        {
+            throw new InvalidOperationException(
+                $"A {resource.Name} is isolated by the reset, which TestsShareData turns off for topology '{lease.Topology.Name}'. "
+                + "Remove TestsShareData from the fixture, or ask for the fixture and use the ConnectionString of its server.");
+        }
+
+        // A factory has not shown beforehand that it needs the resource.
+        lease.Topology.Parts.Use.ThrowIfShared($"A {resource.Name}");
     }
 
     /// <summary>Services that live as long as the test may delete what they have created, which is no leftover then.</summary>

@@ -161,14 +161,12 @@ public sealed class FailureHintTests(FailureHintTests.Restricted restricted, Fai
     }
 
     [Fact]
-    public async Task A_table_that_an_isolated_database_lacks_is_found_in_the_main_one()
+    public async Task A_TestDatabase_has_the_tables_of_the_baseline_application()
     {
         var tests = prepared.Tests;
 
-        AssertHint("orders exists in the fixture's own", await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Products)));
+        Assert.Empty(await tests.TryRunAsync<TestDatabase>(db => db.ExecuteAsync(Products)));
         AssertNoHint(await tests.RunThrowingAsync<TestDatabase>(db => db.ExecuteAsync(Misspelled)));
-
-        await tests.RunAsync(() => tests.Fixture.RunAsync(Products));
     }
 
     [Fact]

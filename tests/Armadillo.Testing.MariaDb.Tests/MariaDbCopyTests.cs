@@ -14,8 +14,7 @@ public sealed class AnsiMariaDb : TopologyFixture<MariaDbSpec>
             WITH SYSTEM VERSIONING;
         INSERT INTO precise (x) VALUES (1);
         CREATE TABLE files (content longblob); INSERT INTO files VALUES (repeat(x'ff', 1100000)), (x'00');
-        CREATE DATABASE other; CREATE TABLE other.one AS SELECT 1 AS n;
-        CREATE VIEW z AS SELECT count(app.id) AS n FROM "log" app, other.one;
+        CREATE VIEW z AS SELECT count(app.id) AS n FROM "log" app, (SELECT 1 FROM information_schema.engines LIMIT 1) one;
         CREATE VIEW a AS SELECT n FROM z;
         CREATE TRIGGER app.logged AFTER INSERT ON app.measures FOR EACH ROW INSERT INTO "app"."log" () VALUES ();
         CREATE PROCEDURE measure() BEGIN INSERT INTO app.measures VALUES (1, 'it''s'); DO 0; END;

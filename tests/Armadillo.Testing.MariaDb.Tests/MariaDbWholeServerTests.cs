@@ -15,7 +15,7 @@ public sealed class MariaDbWholeServerTests
     public Task MySQL_knows_named_time_zones_also_after_a_test_has_deleted_them() => CheckTimeZonesAsync(Prerequisites.MySqlServer);
 
     [Fact]
-    public async Task Rows_that_the_baseline_keeps_in_a_file_are_restored_without_a_restart_and_a_copy_names_their_database()
+    public async Task Rows_that_the_baseline_keeps_in_a_file_are_restored_without_a_restart()
     {
         const string State = "SELECT concat(count(*), ' ', count(b), ' ', sum(crc32(a))) FROM t";
         await using var tests = new TestSeries<Shop>(() => new("""
@@ -32,18 +32,13 @@ public sealed class MariaDbWholeServerTests
         }
 
         Assert.Equal(seen[0], seen[1]);
-        await tests.RunAsync(async () =>
+        for (var round = 0; round < 2; round++)
         {
-            var notes = () => tests.Fixture.Topology.Events.Events.OfType<Note>().Select(note => note.Text);
-            Assert.DoesNotContain(notes(), NamesLarge);
-
-            await using var first = await tests.Fixture.CreateDatabaseAsync();
-            await using var second = await tests.Fixture.CreateDatabaseAsync();
-
-            Assert.Contains("Ask for the fixture", Assert.Single(notes(), NamesLarge), StringComparison.Ordinal);
-        });
-
-        static bool NamesLarge(string text) => text.Contains("also filled large.", StringComparison.Ordinal);
+            // A copy of the main database would share the second one with other tests.
+            const string Delete = "DELETE FROM large.t LIMIT 1; SELECT count(*) FROM large.t";
+            Assert.Empty(await tests.TryRunAsync<TestMariaDb>(async database =>
+                Assert.Equal("2999", await MariaDbQuery.RunAsync(database.ConnectionString, Delete))));
+        }
     }
 
     private static async Task CheckTimeZonesAsync(string? executable)

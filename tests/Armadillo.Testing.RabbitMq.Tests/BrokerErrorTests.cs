@@ -52,12 +52,13 @@ public sealed class BrokerErrorTests(RabbitMqServer server, TestVirtualHost host
     public async Task The_code_of_an_error_at_a_declaration_decides_whether_the_connection_stays(int code, bool stays)
     {
         await using var connection = await ConnectAsync(host.ConnectionString);
-        await Points.SetAsync(Requests.Declaring("orders"), RabbitMqErrors.Error(code, "refused"));
+        await Points.SetAsync(Requests.Declaring("mails"), RabbitMqErrors.Error(code, "refused"));
+        var channel = await connection.OpenChannelAsync();
 
-        var error = await Assert.ThrowsAnyAsync<OperationInterruptedException>(() => FillAsync(connection));
+        var error = await Assert.ThrowsAnyAsync<OperationInterruptedException>(() => channel.DeclareAsync("mails"));
 
         Assert.Equal((code, stays), ((int)error.ShutdownReason!.ReplyCode, connection.IsOpen));
-        Assert.Empty(await host.GetQueueLengthsAsync());
+        Assert.DoesNotContain("mails", (await host.GetQueueLengthsAsync()).Keys);
     }
 
     [Fact]

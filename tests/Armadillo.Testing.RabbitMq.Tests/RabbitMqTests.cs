@@ -32,15 +32,14 @@ public sealed class RabbitMqTests(TestVirtualHost virtualHost)
     [Theory]
     [InlineData("one")]
     [InlineData("two")]
-    public async Task Each_test_has_queues_of_its_own(string text)
+    public async Task Each_test_has_its_own_copy_of_the_queues_of_the_fixture(string text)
     {
         await using var connection = await new ConnectionFactory { Uri = new Uri(virtualHost.ConnectionString) }.CreateConnectionAsync();
         await using var channel = await connection.CreateChannelAsync(new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true));
-        await channel.QueueDeclareAsync("orders", durable: true, exclusive: false, autoDelete: false);
 
         await channel.BasicPublishAsync("", "orders", Encoding.UTF8.GetBytes(text));
 
-        Assert.Equal(1, Assert.Single(await virtualHost.GetQueueLengthsAsync()).Value);
+        Assert.Equal(1, (await virtualHost.GetQueueLengthsAsync())["orders"]);
         Assert.Equal(text, Encoding.UTF8.GetString((await channel.BasicGetAsync("orders", autoAck: true))!.Body.Span));
     }
 }

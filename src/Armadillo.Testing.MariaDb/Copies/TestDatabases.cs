@@ -12,7 +12,6 @@ namespace Armadillo.Testing.MariaDb.Copies;
 internal sealed class TestDatabases(ServerContext server)
 {
     private readonly DatabaseTemplate _template = new(server);
-    private readonly SharedDatabases _shared = new(server);
     private int _lastNumber;
 
     public string GetConnectionString(string name) => Login.Parse(server.Instance.Access["connectionString"]).ToConnectionString(name);
@@ -28,7 +27,6 @@ internal sealed class TestDatabases(ServerContext server)
             await ReserveAsync(new LeaseRecord(lease), name, cancellationToken).ConfigureAwait(false);
         }
 
-        _shared.WarnOnce();
         await _template.CopyAsync(name, cancellationToken).ConfigureAwait(false);
         if (!server.IsSuperuser)
         {

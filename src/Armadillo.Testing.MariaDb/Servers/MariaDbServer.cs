@@ -21,11 +21,13 @@ namespace Armadillo.Testing.MariaDb;
 [ExclusiveAccess]
 public sealed class MariaDbServer : IRecordableResource
 {
+    private readonly Topology _topology;
     private readonly ServerContext _context;
     private readonly TestDatabases _databases;
 
-    internal MariaDbServer(ServerContext context, SqlBaselines baselines)
+    internal MariaDbServer(Topology topology, ServerContext context, SqlBaselines baselines)
     {
+        _topology = topology;
         _context = context;
         _databases = new TestDatabases(context);
         Baselines = baselines;
@@ -37,7 +39,21 @@ public sealed class MariaDbServer : IRecordableResource
     IReadOnlyList<Instance> IRecordableResource.RecordedServers => [Instance];
 
     /// <summary>The connection string of the main database, for MySqlConnector and MySql.Data.</summary>
-    public string ConnectionString => Instance.Access["connectionString"];
+    public string ConnectionString
+    {
+        get
+        {
+            if (_topology.GetUsersOf(Instance).Count == 0)
+            {
+                _topology.NoteUseOfMainDatabase(Instance, () => CreateRecordReader(MainDatabase));
+            }
+
+            return Instance.Access["connectionString"];
+        }
+    }
+
+    /// <summary>Its disposal does nothing, because the reset restores it.</summary>
+    internal TestMariaDb MainDatabase => new(_context.Database, Instance.Access["connectionString"], Instance, () => Task.CompletedTask);
 
     internal SqlBaselines Baselines { get; }
 

@@ -2,7 +2,7 @@ using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Postgres.Databases;
 
-/// <summary>Names what the migrations have created outside the template, and a <see cref="TestDatabase"/> therefore lacks.</summary>
+/// <summary>Finds what the migrations have created outside the template, and a <see cref="TestDatabase"/> therefore lacks.</summary>
 internal static class UncopiedObjects
 {
     /// <summary>The migrations run after the template is created, and before its first copy is. OIDs ascend.</summary>
@@ -14,25 +14,24 @@ internal static class UncopiedObjects
         WHERE template.datname = $1 AND c.oid > template.oid AND relkind = 'r' AND relpersistence <> 't'
             AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = c.tableoid AND objid = c.oid AND deptype = 'e')
         UNION SELECT 'replication slot ' || slot_name FROM pg_replication_slots WHERE database = $2
-        ORDER BY 1
         """;
 
-    public static async Task WarnAsync(SuperuserClient client, CancellationToken cancellationToken)
+    public static async Task NoteAsync(Instance server, CancellationToken cancellationToken)
     {
         // On an existing server, migrations cannot leave their database.
-        if (client.Server.Plan.Lease is not null)
+        if (server.Plan.Lease is not null)
         {
             return;
         }
 
+        var client = new SuperuserClient(server, PostgresAccess.FromInstance(server));
+        await using var closesClient = client.ConfigureAwait(false);
         var names = client.Access.Names;
         var objects = await client.QueryAsync(Query, [names.Template, names.MainDatabase], row => row.GetString(0), cancellationToken)
             .ConfigureAwait(false);
         if (objects.Count > 0)
         {
-            client.Server.WarnOnce(
-                $"a TestDatabase is a copy of the template only, so all tests share the {string.Join(", the ", objects)}. "
-                + "If a test needs more than that copy, ask for the fixture, whose reset covers the whole server.");
+            server.NoteUncopiedData();
         }
     }
 }

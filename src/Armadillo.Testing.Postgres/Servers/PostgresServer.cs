@@ -34,7 +34,6 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     private readonly ConcurrentDictionary<TestDatabase, RoleSettings> _databasesOfParallelTests = [];
     private readonly DroppedOptions? _droppedOptions;
     private TestDatabase? _exclusiveDatabase;
-    private bool _hasHandedOutDatabase;
 
     internal PostgresServer(Topology topology, PostgresSpec spec)
     {
@@ -91,10 +90,10 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     public string SuperuserConnectionString => Access.GetSuperuserDatabase(Port).ConnectionString;
 
     /// <summary>The connection string of the main database, which applications use. It is reset after each test.</summary>
-    public string ConnectionString => Queue.MainDatabase.ConnectionString;
+    public string ConnectionString => UseMainDatabase().ConnectionString;
 
     /// <summary>The connection string of the main database for its <see cref="PostgresDatabase.Owner"/>.</summary>
-    public string OwnerConnectionString => Queue.MainDatabase.Owner.ConnectionString;
+    public string OwnerConnectionString => UseMainDatabase().Owner.ConnectionString;
 
     internal PostgresSpec Spec { get; }
 
@@ -293,6 +292,16 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
         }
     }
 
+    private TestDatabase UseMainDatabase()
+    {
+        if (!ServesApplication)
+        {
+            Topology.NoteUseOfMainDatabase(Instance, () => new Records.PostgresRecords(this, Queue.MainDatabase));
+        }
+
+        return Queue.MainDatabase;
+    }
+
     /// <summary>The library itself drops, copies and renames the other databases, and must not wait for a kept connection.</summary>
     private bool MayKeepConnection(string database) =>
         database == Queue.MainDatabase.Name || KeptDatabases.Any(kept => kept.Name == database);
@@ -302,11 +311,6 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
         var database = await Queue.TakeAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (Spec.Migrations.Count > 0 && !Interlocked.Exchange(ref _hasHandedOutDatabase, true))
-            {
-                await UncopiedObjects.WarnAsync(SuperuserClient, cancellationToken).ConfigureAwait(false);
-            }
-
             await WaitForFollowersAsync(cancellationToken).ConfigureAwait(false);
             return database;
         }

@@ -152,6 +152,7 @@ internal static partial class PostgresTopologyBuilder
             await LogicalSlots.MoveToMainDatabaseAsync(PostgresAccess.FromInstance(server), cancellationToken).ConfigureAwait(false);
         }
 
+        await UncopiedObjects.NoteAsync(server, cancellationToken).ConfigureAwait(false);
         await PolicyWarnings.WarnAsync(server, cancellationToken).ConfigureAwait(false);
     }
 

@@ -57,12 +57,14 @@ public sealed class RabbitMqServer : IDisposable, IRecordableResource
 
     internal ManagementApi Api { get; }
 
+    private string MainVirtualHost => Uri.UnescapeDataString(new Uri(ConnectionString).AbsolutePath[1..]);
+
     /// <summary>
     /// Returns the number of messages in each queue of the default virtual host, by the name of the queue. For a quorum queue, those that
     /// consumers hold are not counted; for a stream, the number is some seconds old.
     /// </summary>
     public Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(CancellationToken cancellationToken = default) =>
-        GetQueueLengthsAsync(Uri.UnescapeDataString(new Uri(ConnectionString).AbsolutePath[1..]), cancellationToken);
+        GetQueueLengthsAsync(MainVirtualHost, cancellationToken);
 
     /// <inheritdoc/>
     public void Dispose()
@@ -76,19 +78,8 @@ public sealed class RabbitMqServer : IDisposable, IRecordableResource
 
     internal async Task<TestVirtualHost> CreateVirtualHostAsync(CancellationToken cancellationToken)
     {
-        var name = string.Create(CultureInfo.InvariantCulture, $"test_{Interlocked.Increment(ref _lastNumber)}");
-        if (_lease is not null)
-        {
-            return new TestVirtualHost(this, await _lease.CreateTestHostAsync(name, cancellationToken).ConfigureAwait(false));
-        }
-
-        // The spec or its definitions may have chosen such a name.
-        if (!await Api.TryCreateAsync(["vhosts", name], [], cancellationToken).ConfigureAwait(false))
-        {
-            return await CreateVirtualHostAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        await Api.GrantAllAsync(name, Instance.Access["user"], cancellationToken).ConfigureAwait(false);
+        var name = await CreateEmptyVirtualHostAsync(cancellationToken).ConfigureAwait(false);
+        await DefinitionCopy.RunAsync(Api, MainVirtualHost, name, cancellationToken).ConfigureAwait(false);
         return new TestVirtualHost(this, name);
     }
 
@@ -120,5 +111,23 @@ public sealed class RabbitMqServer : IDisposable, IRecordableResource
         }
 
         return lines;
+    }
+
+    private async Task<string> CreateEmptyVirtualHostAsync(CancellationToken cancellationToken)
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"test_{Interlocked.Increment(ref _lastNumber)}");
+        if (_lease is not null)
+        {
+            return await _lease.CreateTestHostAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+
+        // The spec or its definitions may have chosen such a name.
+        if (!await Api.TryCreateAsync(["vhosts", name], [], cancellationToken).ConfigureAwait(false))
+        {
+            return await CreateEmptyVirtualHostAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        await Api.GrantAllAsync(name, Instance.Access["user"], cancellationToken).ConfigureAwait(false);
+        return name;
     }
 }

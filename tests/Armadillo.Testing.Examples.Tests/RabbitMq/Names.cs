@@ -29,5 +29,6 @@ public sealed class SettingTests(Queues queues, TestVirtualHost virtualHost) : I
         // Without the plugin, the server refuses this type.
         await channel.ExchangeDeclareAsync("shards", "x-consistent-hash");
         Assert.Equal(["invoices"], (await queues.Server.GetQueueLengthsAsync()).Keys);
+        Assert.Equal(["invoices"], (await virtualHost.GetQueueLengthsAsync()).Keys);
     }
 }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Kits;
 
@@ -46,6 +47,23 @@ public static class ItemOwnership
         if (TestScope.Running?.Leases.All.Any(lease => lease.IsShared && lease.Topology == topology) is true)
         {
             topology.Parts.Use.ThrowIfShared(change);
+        }
+    }
+
+    /// <summary>
+    /// Notes that the caller gets the address of the main database. A test that shares the servers because it has an isolated resource
+    /// then fails if it leaves other rows there.
+    /// </summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="server">The server, whose main database no application may use.</param>
+    /// <param name="createReader">Creates a reader of only that database.</param>
+    public static void NoteUseOfMainDatabase(this Topology topology, Instance server, Func<RecordReader> createReader)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        var lease = TestScope.Running?.Leases.All.FirstOrDefault(other => other.Topology == topology);
+        if (lease is { IsIsolated: true, SharesData: false } && !LibraryWork.IsCurrent)
+        {
+            lease.MainDatabaseCheck.BeginWatch(server, createReader);
         }
     }
 

@@ -5,7 +5,6 @@ internal enum HintKind
 {
     ServerError,
     EndedConnection,
-    UnpreparedResource,
     OtherSetUp,
     LostObject,
     Startup,
@@ -28,11 +27,6 @@ internal sealed record Hint(HintKind Kind, string Text)
         HintKind.EndedConnection,
         $"this test has lost a connection, and {string.Join("; before that, ", causes)}. "
         + "Open a new connection in each test, with the fixture's current connection string.");
-
-    public static Hint UnpreparedResource(string table) => new(
-        HintKind.UnpreparedResource,
-        $"{table} exists in the fixture's own database, but this test has an isolated one, which gets only the spec's Migrations. "
-        + "Create it there, or use the fixture's ConnectionString.");
 
     public static Hint ObjectOfOtherSetUp(string name, string writer) => new(
         HintKind.OtherSetUp,

@@ -125,4 +125,17 @@ public static class KitServerExtensions
         ArgumentNullException.ThrowIfNull(topology);
         topology.Parts.Use.ThrowIfShared(operation);
     }
+
+    /// <summary>Notes that the migrations have created something that the copy for a test would lack, such as a second database.</summary>
+    /// <param name="instance">The server.</param>
+    public static void NoteUncopiedData(this Instance instance)
+    {
+        ArgumentNullException.ThrowIfNull(instance);
+        File.WriteAllText(GetUncopiedDataMark(instance), "");
+    }
+
+    internal static bool HasUncopiedData(Instance instance) => File.Exists(GetUncopiedDataMark(instance));
+
+    /// <summary>A file, so that a server that is kept warm still has it.</summary>
+    private static string GetUncopiedDataMark(Instance instance) => Path.Combine(instance.Directories.Root, "has-uncopied-data");
 }

@@ -40,6 +40,7 @@ internal static class TestSteps
         lease.ChangedRows.ReadServers,
         lease.EndedConnections,
         new ClientState(lease),
+        lease.MainDatabaseCheck,
         new TestResources(lease),
         lease.ChangedRows.CompareResources,
         new ServersWithoutKit(lease),

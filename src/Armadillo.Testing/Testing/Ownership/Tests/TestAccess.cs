@@ -19,7 +19,7 @@ internal static class TestAccess
             return false;
         }
 
-        if (testBed.ResourceFactories.Any(factory => factory is MainResource && needs.Types.Contains(factory.Type)))
+        if (testBed.ResourceFactories.Any(factory => needs.Types.Contains(factory.Type) && MainResource.Find(testBed, factory) is not null))
         {
             return false;
         }

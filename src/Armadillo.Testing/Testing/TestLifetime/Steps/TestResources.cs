@@ -10,10 +10,10 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
     public static async Task<object> CreateAsync(TopologyLease lease, ITestResourceFactory factory)
     {
         LibraryWork.Enter();
-        if (factory is MainResource)
+        if (MainResource.Find(lease.TestBed, factory) is { } main)
         {
             ThrowUnlessReset(lease, factory.Type);
-            return await factory.CreateAsync(lease.Run, lease.Run.CancellationToken).ConfigureAwait(false);
+            return await main.CreateAsync(lease.Run, lease.Run.CancellationToken).ConfigureAwait(false);
         }
 
         lease.Topology.Parts.Use.IsCallerOnSharedData.Value = lease.SharesData && !lease.IsIsolated;

@@ -59,7 +59,7 @@ public sealed class LogicalReplicationTests : ServerTestBase
         var slots = "SELECT string_agg(slot_name, ' ') FROM pg_replication_slots";
         Assert.Equal("relay", await server.Queue.MainDatabase.ExecuteScalarAsync<string>(slots));
         Assert.NotNull(await reading);
-        Assert.Matches("replication slot relay.*fixture", SpecFixture.ReadWarnings(server.Topology));
+        Assert.True(Kits.KitServerExtensions.HasUncopiedData(server.Instance));
     }
 
     [Fact]

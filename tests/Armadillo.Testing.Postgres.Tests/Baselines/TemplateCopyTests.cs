@@ -33,22 +33,18 @@ public sealed class TemplateCopyTests : ServerTestBase
             {
                 var database = await tests.Fixture.CreateDatabaseAsync();
                 Assert.Equal(6, await database.ExecuteScalarAsync<long>("INSERT INTO cache DEFAULT VALUES; SELECT sum(id) FROM cache"));
-                Assert.Empty(SpecFixture.ReadWarnings(tests.Fixture.Topology));
+                Assert.False(KitServerExtensions.HasUncopiedData(tests.Fixture.Server.Instance));
             });
         }
     }
 
     [Fact]
-    public async Task The_first_copy_names_the_databases_that_it_shares()
+    public async Task A_table_in_the_database_postgres_counts_as_data_that_a_copy_lacks()
     {
         await using var server = await StartAsync(SqlMigration.FromSql(
-            "CREATE TABLE orders (); CREATE DATABASE warehouse;\n\\connect postgres\nCREATE TABLE jobs ();"));
-        Assert.Empty(SpecFixture.ReadWarnings(server.Topology));
+            "CREATE TABLE orders ();\n\\connect postgres\nCREATE TABLE jobs ();"));
 
-        await using var first = await server.CreateDatabaseAsync();
-        await using var second = await server.CreateDatabaseAsync();
-
-        Assert.Matches(@"^.*share the database postgres, the database warehouse\..*fixture.*$", SpecFixture.ReadWarnings(server.Topology));
+        Assert.True(KitServerExtensions.HasUncopiedData(server.Instance));
     }
 
     [Fact]

@@ -48,7 +48,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     /// <summary>Whether the calling code belongs to the start, as <c>Configure</c> and <c>OnStartedAsync</c> do.</summary>
     public bool IsCallerStarting => _isCallerStarting.Value;
 
-    /// <summary>Whether the calling code belongs to the start, or creates the data of a fresh topology.</summary>
+    /// <summary>Whether the calling code belongs to the start, creates the data of a fresh topology, or resets the fixture.</summary>
     public bool IsCallerPreparing => IsCallerStarting || Servers.IsCallerPreparing;
 
     /// <summary>

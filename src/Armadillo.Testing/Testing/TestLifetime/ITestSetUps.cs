@@ -22,4 +22,7 @@ internal interface ITestSetUps
 
     /// <summary>Returns the names of those whose failure points were set on servers that have been replaced.</summary>
     IEnumerable<string> ListWithLostPoints(TopologyLease lease);
+
+    /// <summary>Returns whether the test has had a fixture from its start.</summary>
+    bool HasFixture(object fixture);
 }

@@ -35,6 +35,7 @@ internal static class TestSteps
         new Leftovers(lease),
         new LeaderState(lease),
         lease.SetUps?.CreateStartupCheck(lease) ?? new NoStep(),
+        new FixtureReset(lease),
         new BaselineReset(lease),
         lease.SetUps?.CreateAddressCheck(lease) ?? new NoStep(),
         lease.ChangedRows.ReadServers,

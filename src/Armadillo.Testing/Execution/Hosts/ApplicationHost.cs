@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Callbacks;
 using Microsoft.Extensions.Configuration;
@@ -14,6 +15,9 @@ internal sealed partial class ApplicationHost
 {
     /// <summary>Weak, because a host that is built and dropped never reports its end.</summary>
     private readonly WeakReference<IHost> _host;
+
+    /// <summary>Tied to the host, which the entries of a cache may refer to.</summary>
+    private readonly ConditionalWeakTable<IHost, CacheSnapshot> _cachesAtStart = [];
     private readonly CancellationToken _started;
     private readonly CancellationToken _stopping;
 
@@ -64,6 +68,10 @@ internal sealed partial class ApplicationHost
     public bool HasKnownTopology => !_topologies.IsEmpty;
 
     public void CountRequest() => Interlocked.Increment(ref _requestCount);
+
+    /// <summary>Returns its caches as the first call has found them; null when the host is gone.</summary>
+    public CacheSnapshot? GetCachesAtStart() =>
+        _host.TryGetTarget(out var host) ? _cachesAtStart.GetValue(host, static started => CacheSnapshot.Take(started.Services)) : null;
 
     /// <summary>Returns the time of a <see cref="TimeProvider"/> that replaces the system's in its services; null without one.</summary>
     public DateTimeOffset? ReadReplacedClock()

@@ -36,6 +36,9 @@ public sealed class SentinelCluster() : SystemFixture(
         Role = "redis",
         Leader = Condition.Command("redis-cli", ["-p", "{port}", "role"], new("^master")),
 
+        // The reset would also restart the sentinels, which keep the settings of OnStartedAsync only in memory.
+        ResetDataDirectory = false,
+
         // On SIGTERM a primary waits up to 10 s for replicas that are behind.
         Stop = new() { Signal = ProcessSignal.Kill },
     };

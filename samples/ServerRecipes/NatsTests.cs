@@ -9,7 +9,6 @@ public sealed class Nats() : SystemFixture(
         Name = "nats",
         Readiness = Condition.LogLine("Server is ready"),
         Stop = new StopSpec { Signal = ProcessSignal.Interrupt },
-        ResetDataDirectory = true,
     });
 
 public sealed class NatsTests(Nats nats) : IClassFixture<Nats>

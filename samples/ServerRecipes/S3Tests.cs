@@ -10,7 +10,6 @@ public sealed class S3() : SystemFixture(
         Name = "s3",
         Environment = new Dictionary<string, string> { ["AWS_ACCESS_KEY_ID"] = "test", ["AWS_SECRET_ACCESS_KEY"] = "test" },
         Readiness = Condition.Http("/healthz"),
-        ResetDataDirectory = true,
     });
 
 public sealed class S3Tests(S3 s3) : IClassFixture<S3>

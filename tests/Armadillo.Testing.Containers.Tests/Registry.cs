@@ -12,6 +12,7 @@ internal static class Registry
     public static ServerSpec Spec { get; } = new("docker-registry", "serve", "{directory}/config.yml")
     {
         Name = "registry",
+        ResetDataDirectory = false,
         Files = new Dictionary<string, string>
         {
             ["config.yml"] = """

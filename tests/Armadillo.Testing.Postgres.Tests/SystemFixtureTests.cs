@@ -65,7 +65,11 @@ public sealed class SystemFixtureTests(SystemFixtureTests.Till till, TestDatabas
             PgBouncer = true,
             Migrations = [SqlMigration.FromSql("CREATE TABLE sales (id integer); INSERT INTO sales VALUES (0)")],
         },
-        new ServerSpec("redis-server", "--bind", "{listen}", "--port", "{port}", "--dir", "{data}") { Name = "cache" });
+        new ServerSpec("redis-server", "--bind", "{listen}", "--port", "{port}", "--dir", "{data}")
+        {
+            Name = "cache",
+            ResetDataDirectory = false,
+        });
 }
 
 /// <summary>Tests that ask for nothing else than a database run in parallel, each with its own.</summary>

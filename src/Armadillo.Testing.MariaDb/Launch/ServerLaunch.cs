@@ -35,6 +35,7 @@ internal sealed class ServerLaunch(ServerOptions options)
         var server = new ServerSpec("/bin/sh", ["--port={port}", "--datadir={data}", "--socket=", .. options.Arguments])
         {
             Name = options.Name,
+            ResetDataDirectory = false,
             Container = options.Image is null ? null : new ContainerSpec(options.Image),
             Readiness = Condition.LogLine(@"(^|ready for connections\. )Version: .* port: [1-9]").Then(Condition.Tcp()),
         }.ToInstanceSpec();

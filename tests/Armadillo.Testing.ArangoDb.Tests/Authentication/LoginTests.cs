@@ -137,5 +137,6 @@ public sealed class LoginTests
         {
             Name = "app",
             Readiness = Condition.LogLine("^up$"),
+            ResetDataDirectory = false,
         });
 }

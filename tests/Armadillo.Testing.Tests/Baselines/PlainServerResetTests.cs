@@ -25,6 +25,27 @@ public sealed class PlainServerResetTests
     }
 
     [Fact]
+    public void Only_a_server_that_uses_its_data_directory_and_has_no_other_reset_gets_it_back_by_default()
+    {
+        var server = new ServerSpec("store", "--dir={data}");
+
+        Assert.True(server.ResetDataDirectory);
+        Assert.False((server with { Arguments = ["{{data}}", "{temp}"] }).ResetDataDirectory);
+        Assert.False((server with { Reset = static (_, _) => Task.CompletedTask }).ResetDataDirectory);
+        Assert.False((server with { ResetDataDirectory = false }).ResetDataDirectory);
+    }
+
+    [Fact]
+    public async Task Tests_that_share_their_data_keep_the_server_running()
+    {
+        await using var tests = new TestSeries<Store>(() => new Store { TestsShareData = true });
+
+        await tests.RunAsync(() => { });
+
+        Assert.Single(File.ReadAllLines(Path.Combine(tests.Fixture["store"].Directories.Data, "starts")));
+    }
+
+    [Fact]
     public async Task An_application_can_be_restarted_after_each_test()
     {
         await using var tests = new TestSeries<Forgetful>(() => new Forgetful());
@@ -44,7 +65,6 @@ public sealed class PlainServerResetTests
         {
             Name = "store",
             Readiness = Condition.LogLine("^up$"),
-            ResetDataDirectory = true,
         })
     {
         protected override Task OnStartedAsync(CancellationToken cancellationToken)

@@ -159,7 +159,7 @@ public sealed class BypassTests : IAsyncLifetime
     private sealed class Callers() : SystemFixture(
         EchoClient.Server,
         new ServerSpec(Workbench.MisbehaverPath, "--ask", "{echo:port}") { Name = "linked" },
-        new ServerSpec("sh", "-c", Script, Workbench.MisbehaverPath, "{data}/port") { Name = "learner" })
+        new ServerSpec("sh", "-c", Script, Workbench.MisbehaverPath, "{data}/port") { Name = "learner", ResetDataDirectory = false })
     {
         private const string Script = """until [ -e "$1" ]; do sleep 0.02; done; "$0" --ask $(cat "$1") & wait""";
 

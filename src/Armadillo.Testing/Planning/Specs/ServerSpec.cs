@@ -12,7 +12,7 @@ namespace Armadillo.Testing;
 /// <list type="table">
 /// <item><term><c>{port}</c></term><description>a free port to listen on; <c>{port:NAME}</c> is an additional one</description></item>
 /// <item><term><c>{listen}</c></term><description>the address to listen on; see <see cref="ListenAddress"/></description></item>
-/// <item><term><c>{data}</c></term><description>an empty directory for the server's data</description></item>
+/// <item><term><c>{data}</c></term><description>an empty directory for the server's data, which is reset</description></item>
 /// <item><term><c>{temp}</c></term><description>a directory for temporary files</description></item>
 /// <item><term><c>{directory}</c></term><description>its own directory, in which <see cref="Files"/> are written</description></item>
 /// <item><term><c>{NAME:url}</c></term><description>a value of another server in the same topology; see <see cref="Instance.Access"/></description></item>
@@ -37,6 +37,8 @@ namespace Armadillo.Testing;
 public sealed record ServerSpec : ITopologySpec
 {
     private const string AllInterfaces = "0.0.0.0";
+
+    private readonly bool? _resetDataDirectory;
 
     /// <summary>Creates an empty spec; set <see cref="Program"/> or <see cref="Container"/>.</summary>
     public ServerSpec()
@@ -128,8 +130,15 @@ public sealed record ServerSpec : ITopologySpec
     /// <inheritdoc cref="InstanceSpec.RestartAfterEachTest"/>
     public bool RestartAfterEachTest { get; init; }
 
-    /// <inheritdoc cref="InstanceSpec.ResetDataDirectory"/>
-    public bool ResetDataDirectory { get; init; }
+    /// <summary>
+    /// Whether the server and those that depend on it are restarted after each test with exclusive access, with the baseline's data
+    /// directory. Default: true if the arguments, variables or files use <c>{data}</c>, and there is no <see cref="Reset"/>.
+    /// </summary>
+    public bool ResetDataDirectory
+    {
+        get => _resetDataDirectory ?? (Reset is null && Placeholders.UseDataDirectory(Texts));
+        init => _resetDataDirectory = value;
+    }
 
     /// <inheritdoc cref="InstanceSpec.Reset"/>
     public Func<IInstanceInfo, CancellationToken, Task>? Reset { get; init; }
@@ -145,6 +154,9 @@ public sealed record ServerSpec : ITopologySpec
     /// restart policies, dependencies and forbidden log texts. Default: unchanged.
     /// </summary>
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
+
+    /// <summary>What the server gets with its placeholders filled in.</summary>
+    private IReadOnlyList<string> Texts => [.. Arguments, .. Environment.Values, .. Files.Values];
 
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
@@ -182,7 +194,7 @@ public sealed record ServerSpec : ITopologySpec
             throw new SpecException(nameof(ServerSpec), [$"{nameof(Program)} is empty. Set it to a path, or to a name that is on PATH."]);
         }
 
-        IReadOnlyList<string> texts = [.. Arguments, .. Environment.Values, .. Files.Values];
+        var texts = Texts;
         var placeholderPorts = Placeholders.FindPorts($"Server '{Name}'", [.. texts, .. LogFiles]);
         var ports = (Container?.Ports.Keys ?? []).Select(name => new PortSpec(name)).Union(placeholderPorts).OrderBy(port => port != PortSpec.Main).ToList();
         var directory = WorkingDirectory is null || Container is not null ? WorkingDirectory : FindWorkingDirectory(WorkingDirectory);

@@ -9,7 +9,7 @@ internal sealed class DataDirectoryBaseline(Topology topology, Instance instance
     public override Task CaptureAsync(CancellationToken cancellationToken) => SaveDataDirectoryAsync([], cancellationToken);
 
     public override Task<string?> TryResetAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<string?>($"its spec has {nameof(InstanceSpec.ResetDataDirectory)}");
+        Task.FromResult<string?>($"its data directory is restored after each test ({nameof(InstanceSpec.ResetDataDirectory)})");
 
     /// <summary>A running server changes its files without changing its state, so there is nothing to compare.</summary>
     public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>

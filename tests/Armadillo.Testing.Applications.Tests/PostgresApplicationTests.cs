@@ -78,10 +78,32 @@ public sealed class PostgresApplicationTests
     }
 
     [Fact]
+    public async Task A_running_application_keeps_what_Quartz_and_Marten_remember_and_loses_the_jobs_of_the_test()
+    {
+        await using var system = await TestSystem.CreateAsync(new PostgresSpec(), verifyReset: true);
+        await RunAsync(system, """
+            CREATE TABLE qrtz_triggers (sched_name text, trigger_group text, trigger_name text, state text);
+            INSERT INTO qrtz_triggers VALUES ('main', 'Ann''s', 'nightly', 'ACQUIRED'); CREATE SEQUENCE mt_events_sequence
+            """);
+        using var host = await system.StartApplicationAsync();
+
+        await RunAsync(system, """
+            UPDATE qrtz_triggers SET state = 'WAITING'; INSERT INTO qrtz_triggers VALUES ('main', 'Ann''s', 'of the test', 'WAITING');
+            CREATE TABLE mt_doc_order AS SELECT nextval('mt_events_sequence')
+            """);
+        await system.ResetAsync();
+
+        Assert.Equal("nightly WAITING 0 2", await RunAsync(system, """
+            SELECT concat_ws(' ', string_agg(trigger_name || ' ' || state, ', '), (SELECT count(*) FROM mt_doc_order),
+                nextval('mt_events_sequence'))
+            FROM qrtz_triggers
+            """));
+    }
+
+    [Fact]
     public async Task The_output_names_the_line_that_an_application_needs()
     {
         await using var system = await TestSystem.CreateAsync(new PostgresSpec { ExcludeFromReset = ["typo", "*_seq"] });
-        await RunAsync(system, "CREATE TABLE qrtz_fired_triggers (id int)");
         using var host = await system.StartApplicationAsync();
 
         await RunAsync(system, "CREATE TABLE late (id int)");
@@ -89,7 +111,6 @@ public sealed class PostgresApplicationTests
 
         var notes = string.Join('\n', system.Topology.Events.Events);
         Assert.Contains("ExcludeFromReset has 'typo', which nothing in the baseline matches", notes, StringComparison.Ordinal);
-        Assert.Contains("Add ExcludeFromReset = [\"qrtz_*\"] to the PostgresSpec", notes, StringComparison.Ordinal);
         Assert.Matches("Shop runs in the test process, and has lost .* set KeepNewObjects = true", notes);
     }
 

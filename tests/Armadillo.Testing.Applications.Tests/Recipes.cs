@@ -38,12 +38,10 @@ public sealed class WolverineProcess() : ShopProcess(
     new PostgresSpec { Name = "wolverine", ExcludeFromReset = ["wolverine_node*"] }, new RabbitMqSpec { Name = "bus" });
 
 #region docs/servers/recipes.md
-public sealed class MartenHost() : WebFixture<Program>(
-    new PostgresSpec { Name = "marten", KeepNewObjects = true, ExcludeFromReset = ["mt_events_sequence", "mt_event_progression"] });
+public sealed class MartenHost() : WebFixture<Program>(new PostgresSpec { Name = "marten" });
 #endregion
 
-public sealed class MartenProcess() : ShopProcess(
-    new PostgresSpec { Name = "marten", KeepNewObjects = true, ExcludeFromReset = ["mt_events_sequence", "mt_event_progression"] });
+public sealed class MartenProcess() : ShopProcess(new PostgresSpec { Name = "marten" });
 
 #region docs/servers/recipes.md
 public sealed class HangfireHost() : WebFixture<Program>(
@@ -54,10 +52,10 @@ public sealed class HangfireProcess() : ShopProcess(
     new PostgresSpec { Name = "hangfire", ExcludeFromReset = ["hangfire.server", "hangfire.lock"] });
 
 #region docs/servers/recipes.md
-public sealed class QuartzHost() : WebFixture<Program>(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
+public sealed class QuartzHost() : WebFixture<Program>(new PostgresSpec { Name = "quartz" });
 #endregion
 
-public sealed class QuartzProcess() : ShopProcess(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
+public sealed class QuartzProcess() : ShopProcess(new PostgresSpec { Name = "quartz" });
 
 /// <summary>Each test places an order, and must find that one alone.</summary>
 /// <param name="servers">The servers.</param>

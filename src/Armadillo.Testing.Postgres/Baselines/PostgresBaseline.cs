@@ -109,10 +109,12 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         server.FirstBaseline ??= this;
         if (server.FirstBaseline == this)
         {
+            server.HasLastingApplication = false;
             await DropAbandonedDatabasesAsync().ConfigureAwait(false);
             await KeepConnectionsAsync(cancellationToken).ConfigureAwait(false);
         }
 
+        server.HasLastingApplication |= HasApplication && !Topology.Instances.Any(instance => instance.Plan.Spec.RestartAfterEachTest);
         await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
         _instances = server.Instances.All;
         server.KeptDatabases = [.. server.KeptDatabases.Union(server.GetCreatedDatabases(test: null))];
@@ -145,7 +147,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _sharedChecksums = await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false);
         _unloggedState = await ReadServerStateAsync(cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(cancellationToken).ConfigureAwait(false);
-        WarnOfRisks();
+        var relations = _databases.SelectMany(database => database.Relations);
+        Warn(server.ExclusionsOfSpec.DescribeUnmatched([.. relations.SelectMany(relation => relation.ExclusionNames)]));
 
         // The consumer of a checkpoint may still need what the test has written before it.
         _hasLogicalSlots = !HasOnlyFastPath && LogicalSlots.MayExist(Instance, server.Spec.Settings)
@@ -484,19 +487,6 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         NoteSchemaChange(hasNewTables);
     }
 
-    private void WarnOfRisks()
-    {
-        var relations = _databases.SelectMany(database => database.Relations).ToList();
-        Warn(server.Exclusions.DescribeUnmatched([.. relations.SelectMany(relation => relation.ExclusionNames)]));
-        if (HasApplication && !Topology.Instances.Any(instance => instance.Plan.Spec.RestartAfterEachTest))
-        {
-            foreach (var risk in FrameworkTables.FindRisks(relations))
-            {
-                Warn(risk);
-            }
-        }
-    }
-
     private async Task CaptureDatabasesAsync(CancellationToken cancellationToken)
     {
         _databases.Clear();
@@ -655,7 +645,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     {
         var written = _databases.FindAll(database => !_wal.IsAvailable || _wal.ChangedDatabases.Contains(database.Id));
         List<string> names = [.. _databases.Select(database => database.Name), .. _closedDatabases.Values];
-        return new NewObjects(server, names, server.Spec.KeepNewObjects ? [] : written);
+        return new NewObjects(server, names, written.FindAll(database => !database.MayKeepNewObjects));
     }
 
     protected virtual async Task<Dictionary<string, string>> HashSharedCatalogsAsync(CancellationToken cancellationToken)

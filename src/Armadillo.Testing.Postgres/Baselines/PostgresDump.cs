@@ -139,8 +139,10 @@ internal static partial class PostgresDump
     [GeneratedRegex("^-- (?:Data for )?Name: (?<name>.*); Type: (?<type>[^;]*); Schema: (?<schema>.*); Owner: ")]
     private static partial Regex ObjectHeading();
 
-    /// <summary>The key of <c>\restrict</c> is random.</summary>
-    [GeneratedRegex(@"^(--)?$|^-- PostgreSQL database |^\\(un)?restrict ", RegexOptions.ExplicitCapture)]
+    /// <summary>The key of <c>\restrict</c> is random. The default storage precedes the first table, which may be a kept one.</summary>
+    [GeneratedRegex(
+        @"^(--)?$|^-- PostgreSQL database |^\\(un)?restrict |^SET default_table(space = ''|_access_method = heap);$",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex Noise();
 
     [GeneratedRegex("^ +INCREMENT BY (?!-?1$)")]

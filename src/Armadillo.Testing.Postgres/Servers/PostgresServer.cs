@@ -100,7 +100,19 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
 
     internal OwnerHint OwnerHint => field ??= new OwnerHint(this);
 
-    internal ResetExclusions Exclusions => field ??= new ResetExclusions(Spec.ExcludeFromReset);
+    internal ResetExclusions Exclusions => HasLastingApplication ? ExclusionsWithFrameworks : ExclusionsOfSpec;
+
+    internal ResetExclusions ExclusionsOfSpec => field ??= new ResetExclusions(Spec.ExcludeFromReset);
+
+    /// <summary>Whether an application keeps running during the resets. That is assumed until the baseline is captured.</summary>
+    internal bool HasLastingApplication { get; set; } = true;
+
+    /// <summary>
+    /// A running Quartz never fires a trigger again whose mark as acquired was put back. Marten's projection daemon remembers the number of
+    /// the last event, and would skip new events.
+    /// </summary>
+    private ResetExclusions ExclusionsWithFrameworks =>
+        field ??= new ResetExclusions([.. Spec.ExcludeFromReset, "qrtz_*", "mt_events_sequence", "mt_event_progression"]);
 
     /// <summary>The programs of this machine; <see langword="null"/> for a server in a container.</summary>
     internal PostgresInstallation? Installation => field ??= Spec.FindInstallation();

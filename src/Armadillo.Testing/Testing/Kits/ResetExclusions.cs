@@ -9,8 +9,7 @@ namespace Armadillo.Testing.Kits;
 /// </para>
 /// <para>
 /// The sequences and partitions of a table are excluded with it. Foreign keys are not checked, so exclude the tables that an excluded one
-/// refers to. The slow path still restores everything. The output of the first test names a pattern that matches nothing, and the patterns
-/// that Quartz or Marten needs.
+/// refers to. The slow path still restores everything. The output of the first test names a pattern that matches nothing.
 /// </para>
 /// </remarks>
 public sealed class ResetExclusions

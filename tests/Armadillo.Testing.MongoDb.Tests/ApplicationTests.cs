@@ -1,3 +1,4 @@
+using Armadillo.Testing.MongoDb.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 using MongoDB.Bson;
 using MongoDB.Driver;
@@ -41,6 +42,40 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
 
         var seen = stream.ToEnumerable().TakeWhile(change => change.DocumentKey["_id"] != "end");
         Assert.Equal(["Replace 1"], seen.Select(change => $"{change.OperationType} {change.DocumentKey["_id"]}"));
+    }
+
+    [Fact]
+    [Needs("mongod")]
+    public async Task What_a_watcher_writes_in_response_to_the_reset_is_undone()
+    {
+        var audit = system.Database.GetCollection<BsonDocument>("audit");
+        await _customers.InsertOneAsync(new("number", -1));
+        audit.InsertOne(new BsonDocument("change", "Insert"));
+        using var stream = await _customers.WatchAsync();
+        var watcher = Task.Factory.StartNew(
+            () => audit.InsertOne(new BsonDocument("change", $"{stream.ToEnumerable().First().OperationType}")),
+            TaskCreationOptions.LongRunning);
+
+        await system.ResetAsync();
+
+        await watcher;
+        Assert.Equal(0, await audit.CountDocumentsAsync("{}"));
+    }
+
+    [Theory]
+    [Needs("mongod")]
+    [InlineData("insert", true)]
+    [InlineData("delete", false)]
+    public async Task Only_a_change_that_passes_the_filter_of_a_stream_needs_a_wait(string watched, bool isReported)
+    {
+        var filter = new EmptyPipelineDefinition<ChangeStreamDocument<BsonDocument>>().Match($"{{ operationType: '{watched}' }}");
+        using var stream = await system.Database.WatchAsync(filter);
+        using var primary = await system.GetServer<MongoDbServer>().ConnectToPrimaryAsync(CancellationToken.None);
+        var streams = await ChangeStreams.FindAsync(primary, CancellationToken.None);
+
+        await _customers.WithWriteConcern(WriteConcern.WMajority).InsertOneAsync(new("number", -1));
+
+        Assert.Equal(isReported, await streams!.HaveEventsAsync(CancellationToken.None));
     }
 
     [Fact]

@@ -12,7 +12,13 @@ namespace Armadillo.Testing.MongoDb.Baselines;
 /// </summary>
 internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(server.Topology, server.Instance)
 {
+    /// <summary>The response of an application to the reset must be undone, to which it may respond again.</summary>
+    private const int MaxRounds = 3;
+
     private static readonly TimeSpan _electionTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>For the response of an application. It is short, because a system that is never idle loses it in every round.</summary>
+    private static readonly TimeSpan _responseTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>For a transaction or a write that an application has begun during the test.</summary>
     private static readonly TimeSpan _transactionGracePeriod = TimeSpan.FromSeconds(1);
@@ -186,10 +192,34 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
             Note(string.Create(CultureInfo.InvariantCulture, $"running writes killed on {primary.Name}: {count}"));
         }
 
-        var change = await _data.RestoreAsync(primary, HasApplication, RestoresRowOrder, cancellationToken).ConfigureAwait(false);
-        NoteKept(_data.Kept);
-        await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
-        return change;
+        for (var round = 1; ; round++)
+        {
+            var streams = HasApplication && round < MaxRounds
+                ? await ChangeStreams.FindAsync(primary, cancellationToken).ConfigureAwait(false)
+                : null;
+            var change = await _data.RestoreAsync(primary, HasApplication, RestoresRowOrder, cancellationToken).ConfigureAwait(false);
+            NoteKept(_data.Kept);
+            await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
+            if (change is not null || streams is null || !await streams.HaveEventsAsync(cancellationToken).ConfigureAwait(false))
+            {
+                return change;
+            }
+
+            await WaitForResponseAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Lets the applications handle the events that the reset has caused in their change streams.</summary>
+    private async Task WaitForResponseAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Topology.WaitUntilIdleAsync(_responseTimeout, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WaitTimeoutException)
+        {
+            // What an application keeps writing is left to the next reset.
+        }
     }
 
     private async Task SettleTransactionsAsync(MongoConnection primary, CancellationToken cancellationToken)

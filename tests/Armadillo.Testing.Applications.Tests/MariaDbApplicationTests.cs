@@ -39,6 +39,24 @@ public sealed class MariaDbApplicationTests
     }
 
     [Fact]
+    public async Task A_running_application_keeps_the_state_of_its_Quartz_triggers_and_loses_those_of_the_test()
+    {
+        const string Triggers = """
+            CREATE TABLE QRTZ_CRON_TRIGGERS (sched_name text, trigger_group text, trigger_name text);
+            CREATE TABLE QRTZ_TRIGGERS (sched_name text, trigger_group text, trigger_name text, state text);
+            INSERT INTO QRTZ_TRIGGERS VALUES ('main', 'group', 'nightly', 'ACQUIRED');
+            """;
+        await using var system = await TestSystem.CreateAsync(ShopDatabase.CreateMariaDb(Triggers), verifyReset: true);
+        using var host = await system.StartApplicationAsync();
+
+        await RunAsync(system, "UPDATE QRTZ_TRIGGERS SET state = 'WAITING'; INSERT INTO QRTZ_TRIGGERS VALUES ('main', 'group', 'new', '')");
+        await system.ResetAsync();
+        await system.ResetAsync();
+
+        Assert.Equal("nightly WAITING", await RunAsync(system, "SELECT group_concat(trigger_name, ' ', state) FROM QRTZ_TRIGGERS"));
+    }
+
+    [Fact]
     public async Task A_wait_outlasts_a_backlog_but_not_a_heartbeat_and_names_an_open_transaction()
     {
         await using var system = new PatientMariaDb();

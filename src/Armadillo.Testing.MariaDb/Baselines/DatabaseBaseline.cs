@@ -36,6 +36,10 @@ internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
         var reason = await ReadLoginAsync(session, cancellationToken).ConfigureAwait(false) != _login
             ? "the user was changed"
             : await CompareDefinitionsAsync(session, cancellationToken).ConfigureAwait(false);
+        if (reason is null)
+        {
+            await DeleteNewJobsAsync(session, cancellationToken).ConfigureAwait(false);
+        }
 
         // A job that has read the rows of the test may write its result after they are gone, so that takes another pass.
         for (var pass = 0; reason is null && pass < MaxPasses; pass++)

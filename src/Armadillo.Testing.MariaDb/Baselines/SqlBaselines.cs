@@ -22,6 +22,9 @@ internal sealed class SqlBaselines(Topology topology, ServerContext server, Time
     /// <summary>How many <c>FLUSH</c> statements the captures have run. Other baselines must not take them for those of a test.</summary>
     public long Flushes { get; private set; }
 
+    /// <summary>The baseline that was captured first; null before that.</summary>
+    public SqlBaseline? First { get; set; }
+
     public SqlBaseline Create()
     {
         if (server.IsExisting)

@@ -54,6 +54,7 @@ internal abstract class WholeServerBaseline(SqlBaselines all) : SqlBaseline(all)
             return "the prepared XA transactions changed";
         }
 
+        await DeleteNewJobsAsync(session, cancellationToken).ConfigureAwait(false);
         var reason = _variables.DescribeChange(check.Variables)
             ?? check.Activity.DescribeUnknownStatement(Mark)
             ?? await ResetTablesAsync(session, check, cancellationToken).ConfigureAwait(false);

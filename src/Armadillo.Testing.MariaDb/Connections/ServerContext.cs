@@ -38,9 +38,18 @@ internal sealed record ServerContext(Instance Instance, Product Product)
     /// <summary>The tables and sequences that the reset leaves alone.</summary>
     public ResetExclusions Exclusions { get; init; } = new([]);
 
+    /// <summary>Whether an application keeps running during the resets. That is assumed until the baseline is captured.</summary>
+    public bool HasLastingApplication { get; set; } = true;
+
     /// <summary>Whether the reset empties and keeps new tables.</summary>
     public bool KeepsNewObjects { get; init; }
 
     /// <summary>Whether the reset leaves a table or sequence alone. The server's accounts and routines are always compared.</summary>
-    public bool IsExcluded(string database, string table) => database != "mysql" && Exclusions.Contains(table, $"{database}.{table}");
+    public bool IsExcluded(string database, string table) => IsExcludedBySpec(database, table) || IsOfRunningQuartz(table);
+
+    /// <summary>Whether <c>ExcludeFromReset</c> names a table or sequence.</summary>
+    public bool IsExcludedBySpec(string database, string table) => database != "mysql" && Exclusions.Contains(table, $"{database}.{table}");
+
+    /// <summary>A running Quartz never fires a trigger again whose mark as acquired was put back.</summary>
+    private bool IsOfRunningQuartz(string table) => HasLastingApplication && table.StartsWith("qrtz_", StringComparison.OrdinalIgnoreCase);
 }

@@ -42,9 +42,6 @@ public sealed class RabbitMqApplicationTests(SharedBroker shared)
 
     private RabbitMqServer Broker => _tests.Fixture.GetServer<RabbitMqServer>();
 
-    private IEnumerable<string> ListWarnings() => _tests.Fixture.Topology.Events.Events.OfType<Note>().Select(note => note.Text)
-        .Where(text => text.Contains("got a new binding", StringComparison.Ordinal));
-
     [Fact]
     public Task What_an_application_declares_is_emptied_and_what_is_excluded_is_left_alone() => _tests.RunAsync(async () =>
     {
@@ -64,18 +61,12 @@ public sealed class RabbitMqApplicationTests(SharedBroker shared)
         await channel.BasicPublishAsync("shipped", routingKey: "", "second"u8.ToArray());
 
         Assert.Equal([new("errors", 1), new("timers", 2)], await Broker.GetQueueLengthsAsync());
-        Assert.Empty(ListWarnings());
 
         var message = await channel.BasicGetAsync("errors", autoAck: false);
         var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => system.WaitUntilIdleAsync(TimeSpan.FromSeconds(1)));
         Assert.Contains(
             "queue 'errors' in virtual host '/' has messages that are not acknowledged", error.Message, StringComparison.Ordinal);
         await channel.BasicAckAsync(message!.DeliveryTag, multiple: false);
-
-        // A queue that collects bindings may be one on which the tests listen.
-        await channel.QueueBindAsync("errors", "amq.topic", "order.cancelled");
-        await system.ResetAsync();
-        Assert.Matches("queue errors .* from an earlier test .exchange shipped", Assert.Single(ListWarnings()));
 
         // Without an application, nobody remembers the queue.
         await host.StopAsync();

@@ -169,7 +169,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         await _coordinators.UpdateAsync(cancellationToken).ConfigureAwait(false);
         for (var number = 1; ; number++)
         {
-            var pass = new ResetPass(arango.Exclusions, HasApplication) { IsFirst = number == 1 };
+            var pass = new ResetPass(arango.Exclusions, HasApplication) { IsFirst = number == 1, IsOfTests = IsOfTests };
             await RestoreDatabasesAsync(pass, cancellationToken).ConfigureAwait(false);
             await RestoreUsersAsync(pass, cancellationToken).ConfigureAwait(false);
             if (!pass.ChangedObjects.IsEmpty)
@@ -277,6 +277,9 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
             await database.Analyzers.RemoveNewAsync(pass, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>In a cluster, an application may have declared the same object through another coordinator.</summary>
+    private bool IsOfTests(string name) => server.Role == ArangoRole.SingleServer && IsDeclaredOnlyByTests(name);
 
     private async Task RemoveNewDatabaseAsync(DatabaseClient database, ResetPass pass, CancellationToken cancellationToken)
     {

@@ -16,6 +16,9 @@ internal sealed class ResetPass(ResetExclusions exclusions, bool keepsNewObjects
 
     public bool KeepsNewObjects => keepsNewObjects;
 
+    /// <summary>Gets a name from <see cref="Wire.DeclaredObjects"/>, and returns whether only tests have declared the object.</summary>
+    public required Predicate<string> IsOfTests { get; init; }
+
     /// <summary>Whether no earlier pass of this reset has written anything.</summary>
     public bool IsFirst { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Wire;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
@@ -70,7 +71,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
     {
         foreach (var (id, index) in await ReadIndexesAsync(cancellationToken).ConfigureAwait(false))
         {
-            if ($"{index["type"]}" == "inverted" && analyzers.AreUsedBy(index) && !IsKept(index, pass))
+            if ($"{index["type"]}" == "inverted" && analyzers.AreUsedBy(index) && !IsKept(id, index, pass))
             {
                 var request = database.DeleteAsync(DatabaseClient.GetPath("index", name, id), cancellationToken);
                 await pass.ChangeAsync($"index {index["name"]} of {Description}", request).ConfigureAwait(false);
@@ -87,7 +88,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
         foreach (var (id, index) in indexes.Where(entry => !_indexes.Exists(stored => JsonNode.DeepEquals(stored, entry.Value))))
         {
             var description = $"index {index["name"]} of {Description}";
-            if (IsKept(index, pass))
+            if (IsKept(id, index, pass))
             {
                 pass.KeptObjects.Enqueue(description);
                 continue;
@@ -105,8 +106,9 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
         }
     }
 
-    private bool IsKept(JsonObject index, ResetPass pass) =>
-        pass.KeepsNewObjects && !_indexes.Exists(stored => JsonNode.DeepEquals(stored["name"], index["name"]));
+    private bool IsKept(string id, JsonObject index, ResetPass pass) => pass.KeepsNewObjects
+        && !_indexes.Exists(stored => JsonNode.DeepEquals(stored["name"], index["name"]))
+        && !pass.IsOfTests(DeclaredObjects.Index(database.Name, $"{name}/{id}"));
 
     private async Task RestorePropertiesAsync(ResetPass pass, CancellationToken cancellationToken)
     {

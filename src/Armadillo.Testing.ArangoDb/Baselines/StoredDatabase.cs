@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Wire;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
@@ -163,7 +165,22 @@ internal sealed class StoredDatabase(DatabaseClient database, KeyCounters keys)
         pass.AddInvertedIndexes(database.Name, name, indexes["indexes"]!.AsArray());
         foreach (var index in indexes["indexes"]!.AsArray().Where(index => $"{index!["type"]}" is not ("primary" or "edge")))
         {
-            pass.KeptObjects.Enqueue($"index {index!["name"]} of {description}");
+            var (id, indexDescription) = ($"{index!["id"]}", $"index {index["name"]} of {description}");
+            if (pass.IsOfTests(DeclaredObjects.Index(database.Name, id)))
+            {
+                var request = database.DeleteAsync(DatabaseClient.GetPath("index", name, id.Split('/')[^1]), cancellationToken);
+                await pass.ChangeAsync(indexDescription, request).ConfigureAwait(false);
+                continue;
+            }
+
+            pass.KeptObjects.Enqueue(indexDescription);
+        }
+
+        if (pass.IsOfTests(DeclaredObjects.Schema(database.Name, name))
+            && (await database.GetAsync($"{path}/properties", cancellationToken).ConfigureAwait(false))["schema"] is not null)
+        {
+            var request = database.SendAsync(HttpMethod.Put, $"{path}/properties", new JsonObject { ["schema"] = null }, cancellationToken);
+            await pass.ChangeAsync(description, request).ConfigureAwait(false);
         }
 
         if ((long)(await database.GetAsync($"{path}/count", cancellationToken).ConfigureAwait(false))["count"]! > 0)

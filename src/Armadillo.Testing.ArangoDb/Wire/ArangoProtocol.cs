@@ -71,6 +71,11 @@ internal sealed class ArangoProtocol : HttpWireProtocol, IWireProtocol
     protected override ProtocolResponse? DescribeResponse(ProtocolRequest request, int status, string? body) =>
         (request as ArangoRequest)?.Describe(status, body);
 
+    protected override bool MayDeclare(string path) => DeclaredObjects.MayDeclare(path);
+
+    protected override IReadOnlyList<string>? ReadDeclarations(HttpRequestTarget target, string? response) =>
+        DeclaredObjects.Read(target, response);
+
     /// <summary>A streaming query reads and writes while the client fetches batches. Its first request counts as the write.</summary>
     private static CursorBatch DescribeBatch(ApiCall call) => new(call.Name)
     {

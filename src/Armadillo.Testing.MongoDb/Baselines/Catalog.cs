@@ -77,6 +77,8 @@ internal sealed record CollectionState(BsonDocument Definition)
 
     public bool IsView => Definition["type"] == "view";
 
+    public bool HasValidator => Definition["options"].AsBsonDocument.GetValue("validator", null) is BsonDocument { ElementCount: > 0 };
+
     /// <summary>Whether documents can be deleted and inserted as they were.</summary>
     public bool IsOrdinary => Definition["type"] == "collection" && !Definition["options"].AsBsonDocument.Contains("capped");
 }

@@ -53,7 +53,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         {
             await primary.RunAsync(MongoConnection.Admin, new() { { "fsync", 1 }, { "lock", true } }, cancellationToken)
                 .ConfigureAwait(false);
-            _data = await StoredData.ReadAsync(server, primary, cancellationToken).ConfigureAwait(false);
+            _data = await StoredData.ReadAsync(server, primary, IsOfTests, cancellationToken).ConfigureAwait(false);
             if (server.Members.Count == 1)
             {
                 await SaveDataDirectoryAsync(["mongod.lock"], cancellationToken).ConfigureAwait(false);
@@ -131,6 +131,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
                     continue;
                 }
 
+                RemoveDefaultValidation(entry["options"].AsBsonDocument);
                 lines.Add($"{name}: {entry}");
                 if (entry["type"] != "view")
                 {
@@ -150,6 +151,15 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         }
 
         return lines;
+    }
+
+    /// <summary>A collection whose validator has been removed lists these defaults.</summary>
+    private static void RemoveDefaultValidation(BsonDocument options)
+    {
+        foreach (var setting in StoredData.NoValidation.Intersect(options).ToList())
+        {
+            options.Remove(setting.Name);
+        }
     }
 
     private static async Task<bool> IsPrimaryAsync(MongoConnection member, CancellationToken cancellationToken) =>
@@ -181,6 +191,9 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
             // The lock was never taken, and the exception of the capture says why.
         }
     }
+
+    /// <summary>An application may have declared the same object on another member.</summary>
+    private bool IsOfTests(string name) => server.Members.Count == 1 && IsDeclaredOnlyByTests(name);
 
     private async Task<string?> TryResetDataAsync(MongoConnection primary, CancellationToken cancellationToken)
     {

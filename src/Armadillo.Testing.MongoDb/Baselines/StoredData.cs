@@ -1,4 +1,5 @@
 using Armadillo.Testing.MongoDb.Protocol;
+using Armadillo.Testing.MongoDb.Wire;
 using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb.Baselines;
@@ -11,6 +12,7 @@ internal sealed class StoredData
 
     private readonly MongoDbServer _server;
     private readonly Catalog _catalog;
+    private readonly Predicate<string> _isOfTests;
     private readonly Dictionary<CollectionName, StoredDocuments> _documents = [];
     private readonly HashSet<CollectionName> _reordered = [];
     private readonly BsonValue _capturedPosition;
@@ -22,12 +24,17 @@ internal sealed class StoredData
     private UndurableChanges? _undurable;
     private bool _isRestored;
 
-    private StoredData(MongoDbServer server, Catalog catalog, BsonValue position)
+    private StoredData(MongoDbServer server, Catalog catalog, BsonValue position, Predicate<string> isOfTests)
     {
         _server = server;
         _catalog = catalog;
+        _isOfTests = isOfTests;
         _capturedPosition = _position = position;
     }
+
+    /// <summary>The options of a collection without a validator.</summary>
+    public static BsonDocument NoValidation =>
+        new() { { "validator", new BsonDocument() }, { "validationLevel", "strict" }, { "validationAction", "error" } };
 
     /// <summary>The names by which the collections of the baseline can be excluded.</summary>
     public List<string> Names =>
@@ -40,11 +47,12 @@ internal sealed class StoredData
     public IEnumerable<string> ReorderedCollections => _reordered.Select(name => name.ToString());
 
     /// <summary>Reads everything. The caller keeps others from writing meanwhile.</summary>
-    public static async Task<StoredData> ReadAsync(MongoDbServer server, MongoConnection primary, CancellationToken cancellationToken)
+    public static async Task<StoredData> ReadAsync(
+        MongoDbServer server, MongoConnection primary, Predicate<string> isOfTests, CancellationToken cancellationToken)
     {
         var position = await Oplog.ReadPositionAsync(primary, cancellationToken).ConfigureAwait(false);
         var catalog = await Catalog.ReadAsync(primary, server.Exclusions, withIndexes: true, cancellationToken).ConfigureAwait(false);
-        var data = new StoredData(server, catalog, position);
+        var data = new StoredData(server, catalog, position, isOfTests);
         foreach (var (name, _) in catalog.Collections.Where(collection => !collection.Key.IsSystem && collection.Value.IsOrdinary))
         {
             if (await StoredDocuments.TryReadAsync(primary, name, cancellationToken).ConfigureAwait(false) is { } documents)
@@ -76,7 +84,7 @@ internal sealed class StoredData
     }
 
     /// <param name="primary">The primary.</param>
-    /// <param name="keepsNewObjects">Whether new collections and indexes stay, because an application may have created them.</param>
+    /// <param name="keepsNewObjects">Whether new collections and indexes stay, unless only tests have declared them.</param>
     /// <param name="restoresOrder">Whether the documents of large collections too get back their natural order.</param>
     /// <param name="cancellationToken">Cancels the reset.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
@@ -207,15 +215,22 @@ internal sealed class StoredData
 
         foreach (var name in added.Where(name => !current.Collections[name].IsView))
         {
+            // The collection itself stays, because dropping it would end the change streams of an application.
             await EmptyAsync(primary, name, cancellationToken).ConfigureAwait(false);
+            if (current.Collections[name].HasValidator && _isOfTests(DeclaredObjects.Validator(name)))
+            {
+                await primary.RunAsync(name.Database, new BsonDocument("collMod", name.Name).AddRange(NoValidation), cancellationToken)
+                    .ConfigureAwait(false);
+            }
         }
 
-        var indexes = FindNewIndexes(current).Select(index => $"index {index.Name} of {index.Collection}");
-        Kept.AddRange([.. added.Select(name => $"collection {name}").Concat(indexes).Except(Kept)]);
+        var isOfTests = FindNewIndexes(current).ToLookup(index => _isOfTests(index.ToString()));
+        await DropIndexesAsync(primary, [.. isOfTests[true]], cancellationToken).ConfigureAwait(false);
+        Kept.AddRange([.. added.Select(name => $"collection {name}").Concat(isOfTests[false].Select(index => $"{index}")).Except(Kept)]);
         return null;
     }
 
-    private IEnumerable<(CollectionName Collection, BsonValue Name)> FindNewIndexes(Catalog current)
+    private IEnumerable<IndexName> FindNewIndexes(Catalog current)
     {
         foreach (var (name, now) in current.Collections)
         {
@@ -223,22 +238,28 @@ internal sealed class StoredData
             {
                 if (index["name"] != "_id_")
                 {
-                    yield return (name, index["name"]);
+                    yield return new IndexName(name, index["name"].AsString);
                 }
             }
         }
     }
 
-    private async Task DropAsync(MongoConnection primary, Catalog current, List<CollectionName> added, CancellationToken cancellationToken)
+    private async Task DropIndexesAsync(MongoConnection primary, List<IndexName> indexes, CancellationToken cancellationToken)
     {
-        var files = 0;
-        foreach (var (collection, index) in FindNewIndexes(current).Where(index => !added.Contains(index.Collection)))
+        foreach (var (collection, index) in indexes)
         {
             await primary.RunAsync(collection.Database, new() { { "dropIndexes", collection.Name }, { "index", index } }, cancellationToken)
                 .ConfigureAwait(false);
-            files++;
         }
 
+        await _server.DroppedFiles.AddAsync(primary, indexes.Count, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task DropAsync(MongoConnection primary, Catalog current, List<CollectionName> added, CancellationToken cancellationToken)
+    {
+        await DropIndexesAsync(primary, [.. FindNewIndexes(current).Where(index => !added.Contains(index.Collection))], cancellationToken)
+            .ConfigureAwait(false);
+        var files = 0;
         HashSet<string> remaining =
             [MongoConnection.Admin, .. _catalog.Collections.Keys.Concat(current.Excluded).Select(name => name.Database)];
         foreach (var database in added.GroupBy(name => name.Database))
@@ -257,6 +278,11 @@ internal sealed class StoredData
         }
 
         await _server.DroppedFiles.AddAsync(primary, files, cancellationToken).ConfigureAwait(false);
+    }
+
+    private sealed record IndexName(CollectionName Collection, string Name)
+    {
+        public override string ToString() => DeclaredObjects.Index(Collection, Name);
     }
 
     /// <summary>The changes of the baseline that may not have reached the journal.</summary>

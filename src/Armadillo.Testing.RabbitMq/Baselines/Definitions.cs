@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Protocol;
+using Armadillo.Testing.RabbitMq.Wire;
 
 namespace Armadillo.Testing.RabbitMq.Baselines;
 
@@ -36,6 +37,15 @@ internal sealed record Definition(string Section, JsonNode Json)
 
     /// <summary>The name of the queue or exchange that it is, or the names of the two ends of a binding.</summary>
     public string[] Names => [.. new[] { Source, Queue, Exchange }.OfType<Address>().Select(address => address.Name)];
+
+    /// <summary>The name that a link reports for the declaration of this queue or binding; null for other objects.</summary>
+    public string? DeclaredName => Section switch
+    {
+        "queues" => DeclaredObjects.Queue(this["vhost"], this["name"]),
+        "bindings" =>
+            DeclaredObjects.Binding(this["vhost"], this["destination_type"], this["destination"], this["source"], this["routing_key"]),
+        _ => null,
+    };
 
     public string this[string property] => (string)Json[property]!;
 

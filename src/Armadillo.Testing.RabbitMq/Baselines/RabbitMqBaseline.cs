@@ -17,7 +17,6 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     private static readonly TimeSpan _clientTimeout = TimeSpan.FromSeconds(1);
 
     private readonly StoredMessages _messages = new(instance, api, exclusions);
-    private readonly HashSet<Address> _queuesWithWarning = [];
     private Dictionary<Address, QueueStatus> _queues = [];
     private List<string> _connections = [];
 
@@ -47,7 +46,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         var definitions = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
         Warn(exclusions.DescribeUnmatched([.. definitions.SelectMany(definition => definition.Names)]));
         definitions.RemoveAll(definition => definition.IsExcluded(exclusions));
-        _definitions = new StoredDefinitions(api, definitions, exclusions);
+        _definitions = new StoredDefinitions(api, definitions, exclusions, IsDeclaredOnlyByTests);
         await _messages.CaptureAsync(queues, _definitions, cancellationToken).ConfigureAwait(false);
         _streamBytes = !Streams.Any() ? 0 : api.Scope is null ? StreamFiles.Measure(Instance) : null;
     }
@@ -178,27 +177,13 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         }
 
         var kept = FindAdded(queues).ConvertAll(queue => queue.Address);
-        var keptBefore = _definitions.KeptForApplication;
         if (await _definitions.RestoreAsync(queues, kept, HasApplication, cancellationToken).ConfigureAwait(false) is { } different)
         {
             return $"the definition of {different} could not be restored";
         }
 
-        WarnOfSharedBindings(keptBefore, queues);
         NoteKept(_definitions.KeptForApplication.Select(definition => definition.Describe()));
         return await _messages.RestoreAsync(ClientTimeout, NoteCost, cancellationToken).ConfigureAwait(false);
-    }
-
-    private void WarnOfSharedBindings(List<Definition> keptBefore, List<QueueStatus> queues)
-    {
-        var queuesInUse = queues.Where(IsInUse).Select(queue => queue.Address);
-        foreach (var (queue, text) in SharedBindings.FindWarnings(keptBefore, _definitions.KeptForApplication, queuesInUse))
-        {
-            if (_queuesWithWarning.Add(queue))
-            {
-                Instance.WarnOnce(text);
-            }
-        }
     }
 
     private async Task<string?> FindRestartDamageAsync(CancellationToken cancellationToken)

@@ -7,7 +7,9 @@ namespace Armadillo.Testing.RabbitMq.Baselines;
 /// <param name="api">The server.</param>
 /// <param name="baseline">The definitions.</param>
 /// <param name="exclusions">The queues and exchanges that are left alone, with their bindings.</param>
-internal sealed class StoredDefinitions(ManagementApi api, List<Definition> baseline, ResetExclusions exclusions)
+/// <param name="isOfTests">Gets a <see cref="Definition.DeclaredName"/>, and returns whether only tests have declared the object.</param>
+internal sealed class StoredDefinitions(
+    ManagementApi api, List<Definition> baseline, ResetExclusions exclusions, Predicate<string> isOfTests)
 {
     /// <summary>The new queues, exchanges and bindings that the last restore has kept, because an application was running.</summary>
     public List<Definition> KeptForApplication { get; private set; } = [];
@@ -15,7 +17,7 @@ internal sealed class StoredDefinitions(ManagementApi api, List<Definition> base
     /// <summary>Deletes what is new or different, imports what is missing then, and compares again.</summary>
     /// <param name="queues">The queues that exist now.</param>
     /// <param name="keptQueues">New queues that applications use. They stay, with the bindings and new exchanges that feed them.</param>
-    /// <param name="hasApplication">Whether all new queues and exchanges stay. An application declares each only once.</param>
+    /// <param name="hasApplication">Whether new objects stay unless they are of tests. An application declares each only once.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>An object that still differs; null when none does.</returns>
     public async Task<Definition?> RestoreAsync(
@@ -29,6 +31,9 @@ internal sealed class StoredDefinitions(ManagementApi api, List<Definition> base
             return null;
         }
 
+        // The server deletes an auto-delete exchange with its last binding, which may be a test's.
+        var keptExchanges = KeptForApplication.FindAll(definition => definition.Queue is null);
+
         // An import overwrites the properties of other objects. Deleting a user or a virtual host would close their connections.
         var wantedNames = wanted.Select(definition => definition.ToString()).ToHashSet();
         var deleted = unwanted.Where(definition =>
@@ -39,7 +44,7 @@ internal sealed class StoredDefinitions(ManagementApi api, List<Definition> base
         }
 
         current = await ReadAsync(hasApplication, cancellationToken).ConfigureAwait(false);
-        if (wanted.Without(current) is [_, ..] missing)
+        if (wanted.Concat(keptExchanges).Without(current.Concat(KeptForApplication)) is [_, ..] missing)
         {
             await Definitions.ImportAsync(api, missing, cancellationToken).ConfigureAwait(false);
             current = await ReadAsync(hasApplication, cancellationToken).ConfigureAwait(false);
@@ -83,10 +88,13 @@ internal sealed class StoredDefinitions(ManagementApi api, List<Definition> base
         _ => 2,
     };
 
-    private static List<Definition> FindUnwanted(List<Definition> current, List<Definition> wanted, IReadOnlyList<Address> keptQueues)
+    private bool IsOfTests(Definition definition) => definition.DeclaredName is { } name && isOfTests(name);
+
+    private List<Definition> FindUnwanted(List<Definition> current, List<Definition> wanted, IReadOnlyList<Address> keptQueues)
     {
         var added = current.Without(wanted);
         var kept = added.FindAll(definition => definition.Queue is { } queue && keptQueues.Contains(queue));
+        kept.RemoveAll(definition => definition.Section == "bindings" && IsOfTests(definition));
         var wantedExchanges = wanted.Where(definition => definition.Section == "exchanges").Select(exchange => exchange.Exchange).ToList();
         for (var index = 0; index < kept.Count; index++)
         {
@@ -109,15 +117,23 @@ internal sealed class StoredDefinitions(ManagementApi api, List<Definition> base
     }
 
     /// <summary>Returns the queues and exchanges with new names in the virtual hosts of the baseline, and their bindings.</summary>
+    /// <remarks>It leaves out what only tests have declared.</remarks>
     private List<Definition> FindNewRoutes(List<Definition> current)
     {
         var names = baseline.Select(definition => definition.ToString()).ToHashSet();
         var added = current.FindAll(definition => definition.Section is "queues" or "exchanges" && !names.Contains(definition.ToString())
             && (api.Scope is not null || names.Contains($"vhosts {definition["vhost"]}")));
+        var queuesOfTests = added.Where(IsOfTests).Select(definition => definition.Queue).ToHashSet();
+        added.RemoveAll(IsOfTests);
         var queues = added.Select(definition => definition.Queue).OfType<Address>().ToHashSet();
         var exchanges = added.Select(definition => definition.Exchange).OfType<Address>().ToHashSet();
         foreach (var binding in current.Where(definition => definition.Section == "bindings"))
         {
+            if (IsOfTests(binding) || queuesOfTests.Contains(binding.Queue))
+            {
+                continue;
+            }
+
             var hasNewDestination = binding.Queue is { } queue ? queues.Contains(queue) : exchanges.Contains(binding.Exchange!);
             if (hasNewDestination || exchanges.Contains(binding.Source!))
             {

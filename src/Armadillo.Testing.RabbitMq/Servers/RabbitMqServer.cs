@@ -17,8 +17,8 @@ namespace Armadillo.Testing.RabbitMq;
 /// topology.</description></item>
 /// <item><description>A new queue stays if it is exclusive or has a consumer, unless the queue or consumer belongs to a connection that the
 /// test left open. Such connections are closed. Connect long-lived clients in <c>OnStartedAsync</c>.</description></item>
-/// <item><description>While an application is running, all other new exchanges and queues are emptied and kept with their bindings, because
-/// the server does not record who declared them. Without an application, they are deleted.</description></item>
+/// <item><description>While an application is running, all other new exchanges and queues are emptied and kept with their bindings, except
+/// for queues and bindings that are proven to be a test's. Without an application, all are deleted.</description></item>
 /// <item><description>The reset waits until consumers have acknowledged their messages; it cannot wait for consumers that acknowledge
 /// automatically. A quorum queue reports these numbers every 200 ms, so one with consumers delays each reset until its next
 /// report.</description></item>

@@ -12,6 +12,8 @@ namespace Armadillo.Testing.RabbitMq.Wire;
 /// </summary>
 internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
 {
+    private const int PassiveFlag = 1;
+
     private readonly ByteScanner _requests = new();
     private readonly ByteScanner _responses = new();
     private readonly Dictionary<ushort, AmqpChannel> _channels = [];
@@ -132,6 +134,7 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
     {
         // Those methods that have names begin with a reserved number.
         var names = arguments[Math.Min(arguments.Length, sizeof(short))..];
+        ReportDeclarations(method, names);
         switch (method)
         {
             case AmqpMethod.ConnectionStartOk:
@@ -191,6 +194,30 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
                 return channel.Commit();
             default:
                 return null;
+        }
+    }
+
+    private void ReportDeclarations(AmqpMethod method, ReadOnlySpan<byte> names)
+    {
+        if (method is not (AmqpMethod.QueueDeclare or AmqpMethod.QueueBind or AmqpMethod.ExchangeBind or AmqpMethod.Consume))
+        {
+            return;
+        }
+
+        var name = TakeString(ref names);
+        if (method != AmqpMethod.ExchangeBind)
+        {
+            NoteReliance(DeclaredObjects.Queue(Database, name));
+        }
+
+        if (method is AmqpMethod.QueueBind or AmqpMethod.ExchangeBind)
+        {
+            var type = method == AmqpMethod.QueueBind ? "queue" : "exchange";
+            NoteDeclarations([DeclaredObjects.Binding(Database, type, name, TakeString(ref names), TakeString(ref names))]);
+        }
+        else if (method == AmqpMethod.QueueDeclare && (names[0] & PassiveFlag) == 0)
+        {
+            NoteDeclarations([DeclaredObjects.Queue(Database, name)]);
         }
     }
 

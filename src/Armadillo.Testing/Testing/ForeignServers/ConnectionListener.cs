@@ -3,6 +3,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Links;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.ForeignServers;
 
@@ -29,11 +31,11 @@ internal static class ConnectionListener
 
     public static void ListenToSockets() => _ = _sockets.Value;
 
-    public static void ListenToDrivers(IEnumerable<string> sources)
+    public static void ListenToDrivers(IEnumerable<DriverTracing> drivers)
     {
-        foreach (var source in sources)
+        foreach (var driver in drivers)
         {
-            _ = _drivers.GetOrAdd(source, static name => new Lazy<ActivityListener>(() => RegisterForDriver(name))).Value;
+            _ = _drivers.GetOrAdd(driver.SourceName, new Lazy<ActivityListener>(() => RegisterForDriver(driver))).Value;
         }
     }
 
@@ -48,12 +50,17 @@ internal static class ConnectionListener
         return new SocketConnects(static address => _connecting = address);
     }
 
-    private static ActivityListener RegisterForDriver(string name)
+    private static ActivityListener RegisterForDriver(DriverTracing driver)
     {
         var listener = new ActivityListener
         {
-            ShouldListenTo = source => source.Name == name,
-            Sample = SampleDriver,
+            ShouldListenTo = source => source.Name == driver.SourceName,
+            Sample = (ref options) =>
+            {
+                var result = SampleDriver(ref options);
+                AnnounceDeclaration(driver, options.Tags ?? []);
+                return result;
+            },
             ActivityStopped = OnDriverStopped,
         };
         HookBoundary.Listen(Purpose, listener);
@@ -68,6 +75,11 @@ internal static class ConnectionListener
         {
             // Every driver expects this type, also on its own threads.
             throw HookBoundary.AsRefusal(new SocketException((int)SocketError.ConnectionRefused, refusal));
+        }
+
+        if (connecting is { Host: "127.0.0.1", Port: { } port })
+        {
+            SenderAnnouncements.Announce(port, static _ => Declarations.Connection);
         }
 
         return ActivitySamplingResult.None;
@@ -100,6 +112,15 @@ internal static class ConnectionListener
         var namesServerLater = tracing.NeedsActivity?.Invoke(options.Name, tags) is true
             || tracing.OpensConnection?.Invoke(options.Name) is true;
         return namesServerLater ? ActivitySamplingResult.AllData : ActivitySamplingResult.None;
+    }
+
+    private static void AnnounceDeclaration(DriverTracing driver, IEnumerable<KeyValuePair<string, object?>> tags)
+    {
+        if (driver.NameDeclaration?.Invoke(tags) is { } name
+            && tags.FirstOrDefault(tag => driver.PortTags.Contains(tag.Key)).Value is { } port)
+        {
+            SenderAnnouncements.Announce(Convert.ToInt32(port, CultureInfo.InvariantCulture), _ => name);
+        }
     }
 
     private static void OnDriverStopped(Activity activity)

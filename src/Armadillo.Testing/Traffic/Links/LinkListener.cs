@@ -14,6 +14,8 @@ internal sealed class LinkListener(LinkTarget target, LinkLoop loop, Action<Sock
 
     public LinkTarget Target => target;
 
+    public bool IsOpen => _socket is not null;
+
     /// <summary>Whether its instance has no process.</summary>
     public bool IsInstanceDown { get; set; }
 
@@ -23,11 +25,6 @@ internal sealed class LinkListener(LinkTarget target, LinkLoop loop, Action<Sock
     /// <exception cref="PortException">A process outside of this library has taken the port.</exception>
     public void Open()
     {
-        if (_socket is not null)
-        {
-            return;
-        }
-
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net.Sockets;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Links;
 
@@ -49,6 +50,8 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     public CallerLookup Callers { get; } = new(endpoints);
 
+    public Declarations Declarations { get; } = new();
+
     /// <summary>The fewest pooled connections that were in use before a recording, such as one that listens. Null at first.</summary>
     public long? LastingPoolUsage { get; set; }
 
@@ -66,6 +69,10 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     /// <summary>The observed connections that are open. Only the loop may use them.</summary>
     public List<ConnectionTap> Taps => [.. _connections.Keys.Select(connection => connection.Tap).OfType<ConnectionTap>()];
+
+    /// <summary>Returns the protocol of the server that tests reach at a port; null for none.</summary>
+    public IWireProtocol? FindProtocolForTests(int port) => Callers.Endpoints.SelectMany(endpoint => endpoint.Targets)
+        .FirstOrDefault(target => target.IsForTests && target.Port == port && !IsClosed)?.Protocol;
 
     /// <summary>Runs a command on the loop, where gates and taps live.</summary>
     /// <returns>Its result; the default when the links have closed.</returns>
@@ -307,8 +314,9 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         {
             listener.Close();
         }
-        else
+        else if (!listener.IsOpen)
         {
+            Declarations.ForgetAnnouncements(listener.Target.Port);
             listener.Open();
         }
     }
@@ -348,6 +356,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     {
         var connection = new LinkConnection(socket, target, _loop!, _timers, OnClosed) { OnSent = name => Sent?.Invoke(target, name) };
         _connections[connection] = _connectionCount++;
+        connection.Tap?.Reader.DeclarationListener = target.Protocol is null ? null : Declarations.Accept(target);
         connection.Tap?.SetGate(_gate);
         connection.Tap?.SetInterceptor(_interceptor?.Watches(target) == true ? _interceptor : null);
         connection.Tap?.SetObservers(_observers);

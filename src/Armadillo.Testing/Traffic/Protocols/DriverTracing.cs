@@ -49,4 +49,10 @@ public sealed class DriverTracing
     /// for that of all connections. Default: none.
     /// </summary>
     public IReadOnlyList<string> OtherSourceNames { get; init; } = [];
+
+    /// <summary>
+    /// Gets the first tags of an activity, and names the request if it may declare an object; null otherwise. It shows the sender where
+    /// tests and applications share the connections of a driver. Default: none.
+    /// </summary>
+    public Func<IEnumerable<KeyValuePair<string, object?>>, string?>? NameDeclaration { get; init; }
 }

@@ -209,14 +209,33 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
 
     private ProtocolResponse CreateResponse(ProtocolRequest request, string? body)
     {
+        if (request.HttpTarget is { } target && protocol?.MayDeclare(target.Path) == true)
+        {
+            ReportDeclarations(target, body);
+        }
+
         var response = DescribeResponse(request, body);
         return _responseBody!.Rows is { } rows ? response with { PageRowCount = rows.Count, MayHaveUncountedRows = true } : response;
+    }
+
+    private bool Declares(HttpRequestTarget? target, string status) =>
+        target is { Method: "POST" or "PUT" } && status[0] == '2' && protocol?.MayDeclare(target.Path) == true;
+
+    /// <summary>The sender announces a path without the method, so a request that declares nothing is reported too.</summary>
+    private void ReportDeclarations(HttpRequestTarget target, string? body)
+    {
+        var names = Declares(target, _status) ? protocol!.ReadDeclarations(target, body) : [];
+        NoteDeclarations(names ?? [], target.Path);
+        if (names is null)
+        {
+            DeclarationListener?.OnUnreadable();
+        }
     }
 
     private ProtocolResponse DescribeResponse(ProtocolRequest request, string? body)
     {
         var isNumber = int.TryParse(_status, CultureInfo.InvariantCulture, out var status);
-        if (_responseBody!.Content is not null && isNumber && protocol!.DescribeResponse(request, status, body) is { } described)
+        if (isNumber && protocol?.ReadsResponseBody(request) == true && protocol.DescribeResponse(request, status, body) is { } described)
         {
             return described;
         }
@@ -254,7 +273,8 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
 
         var isWanted = request is not null && protocol?.ReadsResponseBody(request) == true;
         var rows = isWanted && protocol!.FindRowsMember(request!) is { } member ? new JsonRowCounter(member) : null;
-        (_status, _responsePart, _responseBody) = (status, Part.Headers, new HttpBody(_responses, keepsText: isWanted) { Rows = rows });
+        var keepsText = isWanted || Declares(request?.HttpTarget, status);
+        (_status, _responsePart, _responseBody) = (status, Part.Headers, new HttpBody(_responses, keepsText) { Rows = rows });
         return true;
     }
 }

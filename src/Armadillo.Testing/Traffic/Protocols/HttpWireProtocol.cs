@@ -37,4 +37,13 @@ public class HttpWireProtocol : IWireProtocol
     /// <summary>Returns the path without the part that names the database, for the selections of one database. Default: none.</summary>
     /// <param name="target">The address of the request.</param>
     protected internal virtual string? FindPathInDatabase(HttpRequestTarget target) => null;
+
+    /// <summary>Returns whether a POST or PUT to a path may declare an object whose creator the reset asks for. Default: no.</summary>
+    /// <param name="path">The path, with its escapes.</param>
+    protected internal virtual bool MayDeclare(string path) => false;
+
+    /// <summary>Returns the names of the objects that such a request has declared; <see langword="null"/> when unknown.</summary>
+    /// <param name="target">The address of the request, which has succeeded.</param>
+    /// <param name="response">The body of its response; <see langword="null"/> when it is too long or has no known end.</param>
+    protected internal virtual IReadOnlyList<string>? ReadDeclarations(HttpRequestTarget target, string? response) => null;
 }

@@ -22,6 +22,9 @@ public abstract class ProtocolReader
     /// <summary>Whether a failure point is active, which can replace a request only if it gets all of its bytes at once.</summary>
     public bool NeedsWholeRequests { get; internal set; }
 
+    /// <summary>Null unless the reader belongs to a link.</summary>
+    internal IDeclarationListener? DeclarationListener { get; set; }
+
     /// <summary>Reads what the client has sent, up to the end of the next request.</summary>
     /// <param name="data">The bytes. The reader removes those that it has read.</param>
     /// <returns>The request; <see langword="null"/> when all bytes are read and no request has ended.</returns>
@@ -32,4 +35,27 @@ public abstract class ProtocolReader
     /// <param name="request">The oldest request that awaits its response; <see langword="null"/> when none does.</param>
     /// <returns>The response to that request; <see langword="null"/> when all bytes are read and it has not ended.</returns>
     public abstract ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request);
+
+    /// <summary>Reports the objects that a request creates unless they exist, so that a reset can remove those of tests.</summary>
+    /// <param name="names">The names by which the kit's baseline asks for them.</param>
+    /// <param name="request">
+    /// What <see cref="DriverTracing.NameDeclaration"/> returns for the request. Each such request must be reported, also without names.
+    /// Default: the sender is whoever has opened the connection.
+    /// </param>
+    protected void NoteDeclarations(IReadOnlyList<string> names, string? request = null) => DeclarationListener?.OnDeclared(names, request);
+
+    /// <summary>Reports an object that the client relies on without creating it. It stays unless the client is a test.</summary>
+    /// <param name="name">The name, as for <see cref="NoteDeclarations"/>.</param>
+    protected void NoteReliance(string name) => DeclarationListener?.OnRelied(name);
+}
+
+/// <summary>Gets what a reader reports about the objects of its server.</summary>
+internal interface IDeclarationListener
+{
+    void OnDeclared(IReadOnlyList<string> names, string? request);
+
+    void OnRelied(string name);
+
+    /// <summary>Notes that the client may have declared anything.</summary>
+    void OnUnreadable();
 }

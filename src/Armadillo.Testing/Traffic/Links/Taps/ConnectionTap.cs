@@ -199,6 +199,7 @@ internal sealed class ConnectionTap
     private void GiveUp(string reason)
     {
         UnreadableReason ??= reason;
+        Reader.DeclarationListener?.OnUnreadable();
         Reader = new OpaqueReader();
         _responses.HasOpenWork = false;
         Observation.EndTransaction();

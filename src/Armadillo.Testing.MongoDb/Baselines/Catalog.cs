@@ -31,6 +31,12 @@ internal sealed class Catalog
                 }
                 else if (name is { IsBookkeeping: false, IsStorage: false })
                 {
+                    if (name.Name == Profiler.Collection)
+                    {
+                        // Each reset creates it anew, with another UUID.
+                        entry.Remove("info");
+                    }
+
                     var state = catalog.Collections[name] = new CollectionState(entry);
                     if (withIndexes && !state.IsView)
                     {

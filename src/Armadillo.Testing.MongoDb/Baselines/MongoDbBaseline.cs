@@ -30,6 +30,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
 
     // Set by CaptureAsync, which is called first.
     private StoredData _data = null!;
+    private List<Profiler> _profilers = [];
 
     public override IEnumerable<string> ReorderedTables => _data.ReorderedCollections;
 
@@ -68,6 +69,8 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
         await _data.KeepUndurableChangesAsync(primary, durablePosition, cancellationToken).ConfigureAwait(false);
         Warn(server.Exclusions.DescribeUnmatched(_data.Names));
+        _profilers = await Profiler.FindAsync(primary, server.Exclusions, cancellationToken).ConfigureAwait(false);
+        await RestartProfilersAsync(primary, cancellationToken).ConfigureAwait(false);
     }
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
@@ -126,7 +129,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
             foreach (var entry in await primary.ReadAsync(database, new("listCollections", 1), cancellationToken).ConfigureAwait(false))
             {
                 var name = new CollectionName(database, entry["name"].AsString);
-                if (name.IsBookkeeping || name.IsStorage || name.IsExcluded(server.Exclusions))
+                if (name.IsBookkeeping || name.IsStorage || name.Name == Profiler.Collection || name.IsExcluded(server.Exclusions))
                 {
                     continue;
                 }
@@ -200,12 +203,26 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
             var change = await _data.RestoreAsync(primary, HasApplication, RestoresRowOrder, cancellationToken).ConfigureAwait(false);
             NoteKept(_data.Kept);
             await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
-            if (change is not null || streams is null || !await streams.HaveEventsAsync(cancellationToken).ConfigureAwait(false))
+            if (change is not null)
             {
                 return change;
             }
 
+            if (streams is null || !await streams.HaveEventsAsync(cancellationToken).ConfigureAwait(false))
+            {
+                await RestartProfilersAsync(primary, cancellationToken).ConfigureAwait(false);
+                return null;
+            }
+
             await WaitForResponseAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RestartProfilersAsync(MongoConnection primary, CancellationToken cancellationToken)
+    {
+        foreach (var profiler in _profilers)
+        {
+            await profiler.RestartAsync(primary, cancellationToken).ConfigureAwait(false);
         }
     }
 

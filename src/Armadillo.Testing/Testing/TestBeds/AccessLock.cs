@@ -10,9 +10,12 @@ internal sealed class AccessLock
     private readonly Lock _lock = new();
     private readonly LinkedList<Waiter> _waiters = [];
     private volatile int _holderCount;
-    private bool _isShared;
+    private object? _group;
     private long _entryCount;
     private long _waitTimestamp;
+
+    /// <summary>The group of all that share.</summary>
+    public static object Sharers { get; } = new();
 
     /// <summary>Whether a test is inside.</summary>
     public bool IsHeld => _holderCount > 0;
@@ -44,7 +47,7 @@ internal sealed class AccessLock
                 return false;
             }
 
-            Enter(isShared: false);
+            Enter(group: null);
             return true;
         }
     }
@@ -54,7 +57,7 @@ internal sealed class AccessLock
     {
         lock (_lock)
         {
-            _isShared = true;
+            _group = Sharers;
             AdmitWaiters();
         }
     }
@@ -62,15 +65,19 @@ internal sealed class AccessLock
     /// <summary>Waits until the caller is inside. The caller then calls <see cref="Leave"/>.</summary>
     /// <param name="isShared">Whether others that share may be inside at the same time.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public async Task EnterAsync(bool isShared, CancellationToken cancellationToken)
+    public Task EnterAsync(bool isShared, CancellationToken cancellationToken) =>
+        EnterWithGroupAsync(isShared ? Sharers : null, cancellationToken);
+
+    /// <summary>Waits until the caller is inside, alone or with others of its group.</summary>
+    public async Task EnterWithGroupAsync(object? group, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         Waiter waiter;
         lock (_lock)
         {
-            if (_waiters.Count == 0 && CanEnter(isShared))
+            if (_waiters.Count == 0 && CanEnter(group))
             {
-                Enter(isShared);
+                Enter(group);
                 return;
             }
 
@@ -79,7 +86,7 @@ internal sealed class AccessLock
                 _waitTimestamp = Stopwatch.GetTimestamp();
             }
 
-            waiter = new Waiter(isShared);
+            waiter = new Waiter(group);
             _waiters.AddLast(waiter);
         }
 
@@ -100,21 +107,21 @@ internal sealed class AccessLock
         }
     }
 
-    private bool CanEnter(bool isShared) => _holderCount == 0 || (_isShared && isShared);
+    private bool CanEnter(object? group) => _holderCount == 0 || (group is not null && group == _group);
 
-    private void Enter(bool isShared)
+    private void Enter(object? group)
     {
         _holderCount++;
         _entryCount++;
-        _isShared = isShared;
+        _group = group;
     }
 
     private void AdmitWaiters()
     {
-        while (_waiters.First is { } first && CanEnter(first.Value.IsShared))
+        while (_waiters.First is { } first && CanEnter(first.Value.Group))
         {
             _waiters.RemoveFirst();
-            Enter(first.Value.IsShared);
+            Enter(first.Value.Group);
             first.Value.Admitted.SetResult();
         }
     }
@@ -133,9 +140,9 @@ internal sealed class AccessLock
         }
     }
 
-    private sealed class Waiter(bool isShared)
+    private sealed class Waiter(object? group)
     {
-        public bool IsShared { get; } = isShared;
+        public object? Group { get; } = group;
 
         public TaskCompletionSource Admitted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Ownership;
@@ -11,9 +12,13 @@ internal sealed class LeaseQueue
     private readonly Lock _lock = new();
     private readonly List<(object Test, AccessLock Access)> _holds = [];
     private readonly List<Wait> _waits = [];
+    private readonly ConditionalWeakTable<object, AccessLock> _turns = [];
 
     /// <summary>Held by the one test that may take topologies in any order.</summary>
     public AccessLock FirstUse { get; } = new();
+
+    /// <summary>Returns the lock of a server for <see cref="ServerTurns"/>.</summary>
+    public AccessLock GetTurn(object handle) => _turns.GetOrAdd(handle, static _ => new AccessLock());
 
     /// <summary>Waits for a lock, unless that would be a deadlock. Call <see cref="Forget"/> before leaving it.</summary>
     /// <param name="test">Identifies the test.</param>

@@ -139,18 +139,32 @@ public sealed class ClassSetUpTests
     }
 
     [Fact]
-    public async Task A_set_up_that_cannot_hold_other_tests_back_is_not_seen_by_them_and_a_failed_run_says_why()
+    public async Task A_set_up_that_cannot_hold_other_tests_back_is_not_seen_by_them_and_fails_its_class_if_it_has_written()
     {
-        var warnings = new RunWarnings();
-        await using var tests = await Series.StartAsync(CreateCache, warnings.CreateRun());
+        await using var tests = await Series.StartAsync(CreateCache);
+        var reader = new ClassSeries<ShopCache>(tests, "Reader") { Access = SetUpAccess.None };
+        await reader.BeginSetUpAsync(() => tests.Fixture.ExpectAsync("tea"));
+        await tests.RunAsync(() => tests.Fixture.AddAsync("rice"));
         var first = new ClassSeries<ShopCache>(tests, "First") { Access = SetUpAccess.None };
 
         await first.BeginSetUpAsync(() => tests.Fixture.AddAsync("milk"));
         await tests.RunAsync(() => tests.Fixture.ExpectAsync("tea"));
-        await first.RunFailingAsync(() => tests.Fixture.ExpectAsync("milk,tea"));
-        await first.RunFailingAsync(() => tests.Fixture.ExpectAsync("milk,tea"));
 
-        Assert.Contains("other tests used the servers while First was set up", Assert.Single(warnings), StringComparison.Ordinal);
+        Assert.Contains("other tests used the servers while First was set up", await first.RunRefusedAsync(), StringComparison.Ordinal);
+        await reader.RunAsync(() => tests.Fixture.ExpectAsync("tea"));
+    }
+
+    [Fact]
+    public async Task A_set_up_that_changes_rows_after_another_test_has_reset_them_fails_its_class()
+    {
+        await using var tests = await Series.StartAsync(() => CreateShop());
+        var first = new ClassSeries<ShopDatabase>(tests, "First") { Access = SetUpAccess.None };
+        await first.BeginSetUpAsync(() => Expect(tests, "tea"));
+        await tests.RunAsync(() => Expect(tests, "tea"));
+
+        await first.BeginSetUpAsync(() => Insert(tests, "milk"));
+
+        Assert.Contains("other tests used the servers while First was set up", await first.RunRefusedAsync(), StringComparison.Ordinal);
     }
 
     [Fact]

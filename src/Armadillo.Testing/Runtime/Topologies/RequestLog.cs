@@ -2,12 +2,13 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Topologies;
 
 /// <summary>The last requests that this process sent to the servers of a topology, with any <see cref="HttpClient"/> or with Npgsql.</summary>
-internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposable
+internal sealed partial class RequestLog(IReadOnlyList<Instance> instances) : IDisposable
 {
     private const int MaxRequests = 5000;
     private const int MaxTextLength = 500;
@@ -30,6 +31,9 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     /// <summary>Called in the execution context of a test that has sent an HTTP request, with the server and its response.</summary>
     public Action<TestIdentity, Instance, HttpResponseMessage>? OnResponse { get; set; }
 
+    /// <summary>Called in the execution context of code that has run a statement that changes rows, with its server.</summary>
+    public Action<Instance>? OnWrite { get; set; }
+
     /// <summary>Records until it is disposed.</summary>
     public void Start()
     {
@@ -48,6 +52,9 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
         _listener?.Dispose();
         _httpWatch?.Dispose();
     }
+
+    [GeneratedRegex(@"^\s*(INSERT\s+INTO|UPDATE|DELETE\s+FROM|MERGE\s+INTO)\s", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex WritingStatement();
 
     private void AddHttp(Activity activity, HttpResponseMessage? response)
     {
@@ -85,6 +92,11 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
         var text = address is not null
             ? $"{activity.GetTagItem("http.request.method")} {address.PathAndQuery}"
             : (activity.GetTagItem("db.query.text") ?? activity.GetTagItem("db.statement")) as string ?? activity.DisplayName;
+        if (error is null && !LibraryWork.IsCurrent && WritingStatement().IsMatch(text))
+        {
+            OnWrite?.Invoke(instance);
+        }
+
         text = instance.Log.HideSecrets(text);
         _requests.Enqueue(new ServerRequest(
             activity.StartTimeUtc,

@@ -124,6 +124,30 @@ public sealed class LazyStartTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task A_test_fails_with_the_line_if_it_writes_to_a_fixture_that_was_started_before_the_run()
+    {
+        var (started, address) = await StartBeforeRunAsync();
+        await using var early = started;
+
+        await RunAsync(typeof(First), () => Task.CompletedTask);
+        await RunRefusedAsync(typeof(Second), () => ShopCache.RunAsync(address, "SET", "order", 1));
+
+        Task<(Shop, string)> StartBeforeRunAsync()
+        {
+            using var separate = ExecutionContext.SuppressFlow();
+            return Task.Run(() =>
+            {
+                var shop = new Shop();
+                _ = shop.ConnectionString;
+
+                // This use makes it join the run, without the fixtures of parallel tests.
+                using var entered = Tests.Run.Enter();
+                return (shop, shop.ConnectionString);
+            });
+        }
+    }
+
     private async Task RunAsync(Type testClass, Func<Task> bodyAsync) =>
         Assert.Empty((await Tests.TryRunAsync(bodyAsync, [], testClass)).Problems);
 

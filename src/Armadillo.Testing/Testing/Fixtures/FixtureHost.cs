@@ -77,6 +77,10 @@ internal sealed class FixtureHost(FixtureDefinition definition)
             else
             {
                 AssemblyRun.Add(definition.Fixture);
+                if (_state != FixtureState.Created)
+                {
+                    AssemblyRun.StartedFixtures.NoteEarlyStart(definition.Fixture);
+                }
             }
         }
     }

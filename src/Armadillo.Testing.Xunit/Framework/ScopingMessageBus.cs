@@ -49,7 +49,7 @@ internal sealed class ScopingMessageBus(
 
         _current = null;
         var outcome = bus.Outcome;
-        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure, run.WriteOutput).ConfigureAwait(false);
+        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure).ConfigureAwait(false);
         if (bus.Release(problems, run.Output))
         {
             Corrections.Failed++;

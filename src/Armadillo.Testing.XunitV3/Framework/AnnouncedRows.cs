@@ -18,7 +18,7 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
     private int _openAttemptCount;
     private bool _usesServers;
     private bool _hasSeenAttempt;
-    private bool _hasWarned;
+    private bool _managesData;
 
     /// <summary>Whether a test was announced while the current one was running.</summary>
     private bool _hasOverlap;
@@ -56,13 +56,14 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
     public void OnFinished() => _runningCount--;
 
     /// <summary>Ends the scope of a test, and returns what fails the test besides its own failure.</summary>
-    public async Task<List<Exception>> EndScopeAsync(TestScope scope, TestOutcome outcome, Exception? failure, Action<string> writeOutput)
+    public async Task<List<Exception>> EndScopeAsync(TestScope scope, TestOutcome outcome, Exception? failure)
     {
         var hasRunElsewhere = _count > 1 && scope.AttemptCount == 0 && !_isScopeAnnouncedInAttempt && outcome != TestOutcome.Skipped;
         var hasSharedScope = _hasOverlap;
         _isScopeAnnouncedInAttempt = _isLastAnnouncedInAttempt;
         _hasOverlap = false;
         _usesServers |= scope.UsesServers;
+        _managesData |= scope.ManagesItsData;
         _hasSeenAttempt |= scope.AttemptCount > 0;
 
         List<Exception> problems = [.. await scope.EndAsync(failure is null ? outcome : TestOutcome.Failed, failure).ConfigureAwait(false)];
@@ -77,11 +78,12 @@ internal sealed class AnnouncedRows(string displayName, Type testCaseType)
                 $"The rows of {displayName} ran without a reset between them, because {testCaseType.Name} does not "
                 + $"announce them one by one. {Remedy}"));
         }
-        else if (hasRunElsewhere && outcome == TestOutcome.Passed && !_hasWarned && !_hasSeenAttempt)
+        else if (hasRunElsewhere && outcome == TestOutcome.Passed && !_hasSeenAttempt && !_managesData)
         {
-            _hasWarned = true;
-            writeOutput($"warning: the rows of {displayName} may have run without a reset between them. {testCaseType.Name} does not "
-                + $"call xUnit's BeforeAfterTestAttribute, so the library cannot see when a row runs. {Remedy}");
+            problems.Add(new InvalidOperationException(
+                $"The rows of {displayName} may have run without a reset between them. {testCaseType.Name} does not call xUnit's "
+                + "BeforeAfterTestAttribute, so the library cannot see when a row runs. Begin the test with await fixture.ResetAsync(), "
+                + "or use [Theory]."));
         }
 
         return problems;

@@ -56,7 +56,7 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
 
         _current = null;
         var outcome = bus.Outcome;
-        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure, bus.WriteOutput).ConfigureAwait(false);
+        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure).ConfigureAwait(false);
         if (bus.Release(problems))
         {
             _corrections.Failed++;

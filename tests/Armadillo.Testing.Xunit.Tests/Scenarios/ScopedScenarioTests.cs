@@ -38,6 +38,15 @@ public sealed class ScopedScenarioTests(ScopedRun run) : SharedScenarioTests(run
     }
 
     [Fact]
+    public void Rows_whose_runs_cannot_be_seen_fail_unless_they_ask_for_a_reset()
+    {
+        var failed = _run.GetResults("ForeignTheories.UnseenWithoutReset").First(row => row.Outcome == "Failed");
+
+        Assert.Contains("Begin the test with await fixture.ResetAsync()", failed.Message, StringComparison.Ordinal);
+        Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("ForeignTheories.UnseenAfterReset"));
+    }
+
+    [Fact]
     public void Such_rows_pass_if_each_asks_for_a_reset() => Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("ForeignTheories.Reset"));
 
     [Fact]

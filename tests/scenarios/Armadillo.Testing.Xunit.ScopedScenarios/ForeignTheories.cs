@@ -45,6 +45,14 @@ public sealed class ForeignTheories(ForeignTheoryServer fixture, IFailurePoints 
         await fixture.ResetAsync();
         await fixture.Server.GetAsync(path);
     }
+
+    [ForeignTheory]
+    [InlineData("/_api/version")]
+    public async Task UnseenWithoutReset(string path) => await fixture.Server.GetAsync(path);
+
+    [ForeignTheory]
+    [InlineData("/_api/version")]
+    public Task UnseenAfterReset(string path) => Reset(path);
 }
 
 [AttributeUsage(AttributeTargets.Method)]
@@ -80,8 +88,25 @@ public sealed class ForeignTheoryTestCase : XunitTheoryTestCase
     {
         using var buffer = new Buffer();
         var bus = Method.Name == nameof(ForeignTheories.Announced) ? messageBus : buffer;
-        var summary = await base.RunAsync(diagnosticMessageSink, bus, constructorArguments, aggregator, cancellationTokenSource);
+        var summary = Method.Name.StartsWith("Unseen", StringComparison.Ordinal)
+            ? await RunWithoutAttributesAsync(bus, constructorArguments, aggregator, cancellationTokenSource)
+            : await base.RunAsync(diagnosticMessageSink, bus, constructorArguments, aggregator, cancellationTokenSource);
         buffer.Messages.ForEach(message => messageBus.QueueMessage(message));
+        return summary;
+    }
+
+    private async Task<RunSummary> RunWithoutAttributesAsync(
+        IMessageBus bus, object[] constructorArguments, ExceptionAggregator aggregator, CancellationTokenSource cancellation)
+    {
+        var summary = new RunSummary();
+        foreach (var path in new[] { "/_api/version", "/_api/version?details=true" })
+        {
+            var runner = new XunitTestRunner(
+                new XunitTest(this, $"{DisplayName}(path: {path})"), bus, typeof(ForeignTheories), constructorArguments,
+                Method.ToRuntimeMethod(), [path], skipReason: null, beforeAfterAttributes: [], aggregator, cancellation);
+            summary.Aggregate(await runner.RunAsync());
+        }
+
         return summary;
     }
 

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
 
@@ -5,7 +7,7 @@ namespace Armadillo.Testing.Postgres.Roles;
 
 /// <summary>What <c>ALTER ROLE … SET</c> has stored for the tests' roles in all databases, which no test database isolates.</summary>
 /// <param name="Items">For example <c>tester: work_mem=7MB</c>; null when the server did not respond.</param>
-internal sealed record RoleSettings(List<string>? Items)
+internal sealed partial record RoleSettings(List<string>? Items)
 {
     private const string Query = """
         SELECT concat(rolname, ': ', item) FROM pg_db_role_setting JOIN pg_authid ON oid = setrole, unnest(setconfig) item
@@ -27,18 +29,28 @@ internal sealed record RoleSettings(List<string>? Items)
         }
     }
 
-    /// <exception cref="InvalidOperationException">The server has other settings now.</exception>
-    public async Task ThrowIfChangedAsync(SuperuserClient client)
+    /// <exception cref="InvalidOperationException">The server has other settings now, and this test may have changed them.</exception>
+    public async Task ThrowIfChangedAsync(SuperuserClient client, Topology topology, TestDatabase database, string mainDatabase)
     {
         if (Items is null || await ReadAsync(client, CancellationToken.None).ConfigureAwait(false) is not { Items: { } current })
         {
             return;
         }
 
-        if (current.Except(Items).Concat(Items.Except(current)).FirstOrDefault() is { } item)
+        if (current.Except(Items).Concat(Items.Except(current)).FirstOrDefault() is not { } item)
+        {
+            return;
+        }
+
+        // The test whose database ran the command fails by itself. Any test can reach the other two databases.
+        var sources = topology.FindDatabasesOfCommands(ChangeOfRole().IsMatch);
+        if (sources.Count == 0 || sources.Intersect([database.Name, mainDatabase, "postgres"]).Any())
         {
             throw new InvalidOperationException($"This test or one beside it has changed a setting of the role {item.Split('=')[0]}, "
                 + "which all tests share. Put [ExclusiveAccess] on its class, or use ALTER ROLE … IN DATABASE.");
         }
     }
+
+    [GeneratedRegex("""\bALTER\s+(ROLE|USER)\s+("[^"]+"|\w+)\s+(RE)?SET\b""", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex ChangeOfRole();
 }

@@ -280,7 +280,10 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
             await database.DisposeAsync().ConfigureAwait(false);
         }
 
-        await (settings?.ThrowIfChangedAsync(SuperuserClient) ?? Task.CompletedTask).ConfigureAwait(false);
+        if (settings is not null)
+        {
+            await settings.ThrowIfChangedAsync(SuperuserClient, Topology, database, Queue.MainDatabase.Name).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns the names of the databases of those tests that run beside one which has a database of its own.</summary>

@@ -37,12 +37,26 @@ public sealed class ServerWideStateTests : ServerTestBase
     }
 
     [Fact]
-    public async Task A_test_with_a_database_of_its_own_fails_if_it_changes_a_setting_of_its_role()
+    public async Task A_test_with_a_database_of_its_own_fails_if_it_changes_a_setting_of_its_role_and_its_neighbour_passes()
     {
         await using var tests = await Series.StartAsync(() => new NoteServer());
+        var hasBegun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var hasChanged = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var neighbour = tests.TryRunAsync<TestDatabase>(_ =>
+        {
+            hasBegun.SetResult();
+            return hasChanged.Task;
+        });
+        await hasBegun.Task;
 
-        var problems = await tests.TryRunAsync<TestDatabase>(database => database.ExecuteAsync("ALTER ROLE tester SET work_mem = 77"));
+        var problems = await tests.TryRunAsync<TestDatabase>(async database =>
+        {
+            await database.ExecuteAsync("ALTER ROLE tester SET work_mem = 77");
+            hasChanged.SetResult();
+            await neighbour;
+        });
 
+        Assert.Empty(await neighbour);
         Assert.Matches(@"tester: work_mem.*\[ExclusiveAccess\]", Assert.Single(problems).Message);
         Assert.Empty(await tests.TryRunAsync<TestDatabase>(
             async database => Assert.Equal("4MB", await database.ExecuteScalarAsync<string>("SHOW work_mem"))));

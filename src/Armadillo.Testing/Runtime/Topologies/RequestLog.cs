@@ -113,6 +113,7 @@ internal sealed partial class RequestLog(IReadOnlyList<Instance> instances) : ID
             IsOwn = LibraryWork.IsCurrent,
             Test = LibraryWork.IsCurrent ? null : NoteSender?.Invoke(instance),
             Number = Interlocked.Increment(ref _count),
+            Database = (activity.GetTagItem("db.namespace") ?? activity.GetTagItem("db.name")) as string,
             Ending = text.Length > MaxTextLength ? text[^MaxTextLength..] : "",
         });
         if (_requests.Count > MaxRequests)
@@ -169,6 +170,10 @@ internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, str
     /// <summary>Its position among all requests of the topology, from 1.</summary>
     [JsonIgnore]
     public long Number { get; init; }
+
+    /// <summary>The database of an SQL command; otherwise null.</summary>
+    [JsonIgnore]
+    public string? Database { get; init; }
 
     /// <summary>The end of a text that was cut, which in a long query has the tables and the order; otherwise empty.</summary>
     [JsonIgnore]

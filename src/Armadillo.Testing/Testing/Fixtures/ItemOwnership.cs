@@ -67,6 +67,20 @@ public static class ItemOwnership
         }
     }
 
+    /// <summary>Returns the databases in which tests have recently run some SQL commands. Only those of Npgsql are known.</summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="isMatch">Selects commands by their text.</param>
+    public static IReadOnlyList<string> FindDatabasesOfCommands(this Topology topology, Func<string, bool> isMatch)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        return
+        [
+            .. from request in topology.Parts.Requests.Requests
+               where request is { Test: not null, HasFailed: false, Database: not null } && isMatch(request.Text)
+               select request.Database!,
+        ];
+    }
+
     private static bool TryAddCallerAsVisitor(Topology topology)
     {
         if (LibraryWork.IsCurrent || ResourceOwner.Current is { IsFixture: true })

@@ -197,6 +197,29 @@ public sealed class RedisResetTests(ITestOutputHelper output)
         }
     }
 
+    /// <summary>Fields can expire since Redis 7.4 and Valkey 9. On an older server, this covers an ordinary hash.</summary>
+    [Fact]
+    public async Task A_field_of_a_hash_gets_its_time_to_live_again()
+    {
+        await using var tests = new TestSeries<Session>(() => new Session());
+        await tests.RunAsync(async () => await RunAsync(tests.Fixture.Server, "HSET session user other"));
+
+        await tests.RunAsync(async () =>
+        {
+            var server = tests.Fixture.Server;
+            Assert.Equal(("ann", "1"), (await RunAsync(server, "HGET session user"), await RunAsync(server, "HGET session token")));
+            if (tests.Fixture.FirstExpiry is { } first)
+            {
+                Assert.True(await ReadExpiryAsync(server, "token") > first);
+                Assert.Equal(-1, await ReadExpiryAsync(server, "user"));
+            }
+        });
+    }
+
+    private static async Task<long> ReadExpiryAsync(RedisServer server, string field) => long.Parse(
+        (await server.ExecuteAsync("EVAL", "return redis.call('HPEXPIRETIME', 'session', 'FIELDS', 1, ARGV[1])[1]", "0", field))!,
+        System.Globalization.CultureInfo.InvariantCulture);
+
     private static async Task<string?> RunAsync(RedisServer server, string commands)
     {
         string? reply = null;
@@ -206,6 +229,18 @@ public sealed class RedisResetTests(ITestOutputHelper output)
         }
 
         return reply;
+    }
+
+    private sealed class Session : RedisFixture
+    {
+        public long? FirstExpiry { get; private set; }
+
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+        {
+            await RunAsync(Server, "HSET session user ann token 1");
+            var script = "return type(redis.pcall('HEXPIRE', 'session', 100000, 'FIELDS', 1, 'token')[1])";
+            FirstExpiry = await Server.ExecuteAsync("EVAL", script, "0") == "number" ? await ReadExpiryAsync(Server, "token") : null;
+        }
     }
 
     private sealed class Hardened()

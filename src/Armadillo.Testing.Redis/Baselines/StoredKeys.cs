@@ -9,12 +9,19 @@ namespace Armadillo.Testing.Redis.Baselines;
 internal sealed class StoredKeys
 {
     /// <summary>A script, because nothing else runs meanwhile.</summary>
+    /// <remarks>The first byte of a dump is its type. Those of hashes with fields that expire came after the type 21.</remarks>
     private const string DumpScript = """
         local keys = {}
         for _, database in ipairs(ARGV) do
             redis.call('SELECT', database)
             for _, key in ipairs(redis.call('KEYS', '*')) do
-                keys[#keys + 1] = { database, key, redis.call('PTTL', key), redis.call('DUMP', key), redis.call('TYPE', key).ok }
+                local dump, kind, fields = redis.call('DUMP', key), redis.call('TYPE', key).ok, {}
+                if kind == 'hash' and string.byte(dump) > 21 then
+                    for i, field in ipairs(redis.call('HKEYS', key)) do
+                        fields[i] = { field, redis.call('HGET', key, field), redis.call('HPTTL', key, 'FIELDS', 1, field)[1] }
+                    end
+                end
+                keys[#keys + 1] = { database, key, redis.call('PTTL', key), dump, kind, fields }
             end
         end
         return keys
@@ -50,7 +57,7 @@ internal sealed class StoredKeys
         _writes = server.Writes;
         _keys = [.. keys.Where(key => IsReset(key.Name))];
         _keysByName = _keys.ToLookup(key => Convert.ToBase64String(key.Name));
-        _untrackedNames = [.. _keys.Where(key => key.TimeToLive >= 0 || key.Type == "stream").Select(key => key.Name)];
+        _untrackedNames = [.. _keys.Where(key => key.Expires || key.Type == "stream").Select(key => key.Name)];
         _keyCounts = [.. _keys.CountBy(key => key.Database).Select(pair => FormattableString.Invariant($"{pair.Key}:keys={pair.Value}"))];
     }
 
@@ -59,7 +66,13 @@ internal sealed class StoredKeys
     {
         var command = new Command(["EVAL", DumpScript, 0, .. info.Databases.Select(database => (object)database.Number)]);
         var keys = (await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)).Items!.Select(key => key.Items!)
-            .Select(parts => new Key(parts[0].Number, parts[1].Bytes!, parts[2].Number, parts[3].Bytes!, parts[4].Text!));
+            .Select(parts => new Key(parts[0].Number, parts[1].Bytes!, parts[2].Number, parts[3].Bytes!, parts[4].Text!)
+            {
+                Fields = [.. from reply in parts[5].Items!
+                             let values = reply.Items!
+                             where values[1].Bytes is not null
+                             select new Field(values[0].Bytes!, values[1].Bytes!, values[2].Number)],
+            });
         var flushAll = await connection.SendAsync([new Command("COMMAND", "INFO", "flushall")], cancellationToken).ConfigureAwait(false);
         var stored = new StoredKeys(keys, hasFlushAll: flushAll[0].Items is [{ Items: not null }], server);
         if (stored._keys.Count >= MinTrackedKeys)
@@ -102,7 +115,7 @@ internal sealed class StoredKeys
             }
 
             // Keys that expire get their whole time to live again.
-            if (GetCounters(info) == _counters && !_keys.Exists(key => key.TimeToLive >= 0))
+            if (GetCounters(info) == _counters && !_keys.Exists(key => key.Expires))
             {
                 return null;
             }
@@ -125,13 +138,37 @@ internal sealed class StoredKeys
         foreach (var database in keys.GroupBy(key => key.Database))
         {
             commands.Add(new Command("SELECT", database.Key));
-            commands.AddRange(database.Select(key =>
-                new Command("RESTORE", key.Name, key.TimeToLive < 0 ? 0 : Math.Max(key.TimeToLive, 1), key.Value, "REPLACE")));
+            commands.AddRange(database.SelectMany(ListRestoreCommands));
         }
 
         commands.AddRange([ServerInfo.Request, new Command("EXEC")]);
         var replies = new Reply(Items: await connection.SendAsync(commands, cancellationToken).ConfigureAwait(false)).EnsureSuccess();
         return new ServerInfo(replies.Items![^1].Items![^1]);
+    }
+
+    private static IEnumerable<Command> ListRestoreCommands(Key key)
+    {
+        if (key.Fields.Count == 0)
+        {
+            yield return new Command("RESTORE", key.Name, key.TimeToLive < 0 ? 0 : Math.Max(key.TimeToLive, 1), key.Value, "REPLACE");
+            yield break;
+        }
+
+        // A dump has the time at which a field expires, and not its time to live.
+        yield return new Command("DEL", key.Name);
+        foreach (var field in key.Fields)
+        {
+            yield return new Command("HSET", key.Name, field.Name, field.Value);
+            if (field.TimeToLive >= 0)
+            {
+                yield return new Command("HPEXPIRE", key.Name, Math.Max(field.TimeToLive, 1), "FIELDS", 1, field.Name);
+            }
+        }
+
+        if (key.TimeToLive >= 0)
+        {
+            yield return new Command("PEXPIRE", key.Name, Math.Max(key.TimeToLive, 1));
+        }
     }
 
     private async Task RestoreAllKeysAsync(
@@ -241,5 +278,13 @@ internal sealed class StoredKeys
     /// <param name="TimeToLive">Milliseconds until it expires; negative for never.</param>
     /// <param name="Value">What DUMP returns.</param>
     /// <param name="Type">What TYPE returns.</param>
-    private sealed record Key(long Database, byte[] Name, long TimeToLive, byte[] Value, string Type);
+    private sealed record Key(long Database, byte[] Name, long TimeToLive, byte[] Value, string Type)
+    {
+        /// <summary>All fields of a hash in which some expire; otherwise empty.</summary>
+        public List<Field> Fields { get; init; } = [];
+
+        public bool Expires => TimeToLive >= 0 || Fields.Count > 0;
+    }
+
+    private sealed record Field(byte[] Name, byte[] Value, long TimeToLive);
 }

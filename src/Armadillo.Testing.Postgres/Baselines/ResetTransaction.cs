@@ -12,6 +12,9 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
     /// <summary>Lets the statements that follow wait a little for rows that a long transaction has locked.</summary>
     public const string PrepareWriting = "SET LOCAL lock_timeout = '500ms'";
 
+    /// <summary>The obstacle to restoring an order that waiting does not remove.</summary>
+    public const string LongReader = "an open transaction has read it";
+
     private const int MaxAttempts = 100;
 
     /// <summary>An application that keeps a transaction open for so long may never end it.</summary>
@@ -171,6 +174,7 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
             DO $$
             DECLARE
                 target regclass := {table.Id}::oid;
+                oldest timestamptz;
                 space regnamespace := (SELECT relnamespace FROM pg_class WHERE oid = target);
                 clustered name := (
                     SELECT relname FROM pg_index JOIN pg_class ON oid = indexrelid WHERE indrelid = target AND indisclustered);
@@ -178,13 +182,21 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
                 IF EXISTS (SELECT FROM pg_event_trigger WHERE evtenabled IN ('A', 'R')) THEN
                     RAISE 'an event trigger is enabled ALWAYS or REPLICA';
                 END IF;
-                FOR attempts_left IN REVERSE 20..0 LOOP
+                LOOP
                     BEGIN
                         EXECUTE format('LOCK TABLE ONLY %s NOWAIT', target);
                         EXIT;
                     EXCEPTION WHEN lock_not_available THEN
-                        IF attempts_left = 0 THEN
-                            RAISE 'an open transaction has read it';
+                        IF clock_timestamp() > statement_timestamp() + interval '100 ms' THEN
+                            PERFORM pg_stat_clear_snapshot();
+                            SELECT min(xact_start) INTO oldest FROM pg_locks JOIN pg_stat_activity USING (pid)
+                            WHERE relation = target AND database = datid AND datname = current_database() AND granted
+                                AND backend_type = 'client backend' AND pid <> pg_backend_pid();
+                            IF oldest < clock_timestamp() - interval '1 second' THEN
+                                RAISE '{LongReader}';
+                            ELSIF oldest > statement_timestamp() OR clock_timestamp() > statement_timestamp() + interval '2 s' THEN
+                                RAISE 'short transactions keep reading it';
+                            END IF;
                         END IF;
                         PERFORM pg_sleep(0.005);
                     END;

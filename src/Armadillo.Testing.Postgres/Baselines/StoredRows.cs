@@ -124,7 +124,8 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
     /// <param name="plan">What is to be done.</param>
     /// <param name="note">Gets what the output of the test should say.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    public async Task RestoreAsync(
+    /// <returns>Why the slow path is needed; null when it is not.</returns>
+    public async Task<string?> RestoreAsync(
         NpgsqlConnection connection, ResetTransaction transaction, RowPlan plan, Action<string> note, CancellationToken cancellationToken)
     {
         var emptied = plan.Reloaded.Where(table => !_tablesWithRows.ContainsKey(table.Id));
@@ -132,16 +133,25 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
         var refilled = plan.Reloaded.FindAll(table => _tablesWithRows.ContainsKey(table.Id));
         if (refilled.Count == 0 && plan.Undone.Count == 0)
         {
-            return;
+            return null;
         }
 
         await transaction.FlushAsync(cancellationToken).ConfigureAwait(false);
+        string? slowReason = null;
         foreach (var table in refilled)
         {
             var start = Stopwatch.GetTimestamp();
             if (await _tablesWithRows[table.Id](connection, transaction, cancellationToken).ConfigureAwait(false) is { } reason)
             {
-                note($"the order of the rows in table {table.PlainName} could not be restored: {reason}");
+                var problem = $"the order of the rows in table {table.PlainName} could not be restored: {reason}";
+                if (reason == ResetTransaction.LongReader)
+                {
+                    slowReason ??= problem;
+                }
+                else
+                {
+                    note(problem);
+                }
             }
 
             noteCost($"table {table.PlainName} was reloaded", Stopwatch.GetElapsedTime(start));
@@ -153,6 +163,8 @@ internal sealed class StoredRows(string directory, bool restoresRowOrder, Action
             await changes.Table.UndoAsync(connection, changes, cancellationToken).ConfigureAwait(false);
             noteCost($"the changed rows of table {changes.Table.Table.PlainName} were undone", Stopwatch.GetElapsedTime(start));
         }
+
+        return slowReason;
     }
 
     /// <summary>The checksum includes the order of the rows, which a reload restores too.</summary>

@@ -67,7 +67,7 @@ public sealed class RowOrderTests
     }
 
     [Fact]
-    public async Task A_reader_that_keeps_the_order_from_being_restored_survives_and_the_output_says_so()
+    public async Task An_open_transaction_that_keeps_the_order_from_being_restored_causes_the_slow_path()
     {
         await using var tests = await Series.StartAsync(() => new Seeded(new PostgresSpec(), restoresRowOrder: false));
         await using var reader = await tests.Fixture.OpenAsync();
@@ -76,7 +76,8 @@ public sealed class RowOrderTests
         var output = await tests.RunAsync(() => tests.Fixture.RunAsync("DELETE FROM films WHERE id = 2"));
 
         Assert.Contains("the order of the rows in table public.films could not be restored", output, StringComparison.Ordinal);
-        Assert.Equal("1000", await SeededTables.RunAsync(reader, "SELECT count(*) FROM films"));
+        var misplaced = "SELECT count(*) FROM (SELECT id, row_number() OVER () FROM films) r WHERE id <> row_number";
+        await tests.RunAsync(async () => Assert.Equal("0", await tests.Fixture.RunAsync(misplaced)));
     }
 
     private static Task<string> FailAsync(TestSeries<Seeded> tests, string source) =>

@@ -2,12 +2,13 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Topologies;
 
 /// <summary>The last requests that this process sent to the servers of a topology, with any <see cref="HttpClient"/> or with Npgsql.</summary>
-internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposable
+internal sealed partial class RequestLog(IReadOnlyList<Instance> instances) : IDisposable
 {
     private const int MaxRequests = 5000;
     private const int MaxTextLength = 500;
@@ -30,6 +31,9 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
     /// <summary>Called in the execution context of a test that has sent an HTTP request, with the server and its response.</summary>
     public Action<TestIdentity, Instance, HttpResponseMessage>? OnResponse { get; set; }
 
+    /// <summary>Called in the execution context of code that has run a statement that changes rows, with its server.</summary>
+    public Action<Instance>? OnWrite { get; set; }
+
     /// <summary>Records until it is disposed.</summary>
     public void Start()
     {
@@ -48,6 +52,9 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
         _listener?.Dispose();
         _httpWatch?.Dispose();
     }
+
+    [GeneratedRegex(@"^\s*(INSERT\s+INTO|UPDATE|DELETE\s+FROM|MERGE\s+INTO)\s", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex WritingStatement();
 
     private void AddHttp(Activity activity, HttpResponseMessage? response)
     {
@@ -85,6 +92,11 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
         var text = address is not null
             ? $"{activity.GetTagItem("http.request.method")} {address.PathAndQuery}"
             : (activity.GetTagItem("db.query.text") ?? activity.GetTagItem("db.statement")) as string ?? activity.DisplayName;
+        if (error is null && !LibraryWork.IsCurrent && WritingStatement().IsMatch(text))
+        {
+            OnWrite?.Invoke(instance);
+        }
+
         text = instance.Log.HideSecrets(text);
         _requests.Enqueue(new ServerRequest(
             activity.StartTimeUtc,
@@ -101,6 +113,7 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
             IsOwn = LibraryWork.IsCurrent,
             Test = LibraryWork.IsCurrent ? null : NoteSender?.Invoke(instance),
             Number = Interlocked.Increment(ref _count),
+            Database = (activity.GetTagItem("db.namespace") ?? activity.GetTagItem("db.name")) as string,
             Ending = text.Length > MaxTextLength ? text[^MaxTextLength..] : "",
         });
         if (_requests.Count > MaxRequests)
@@ -157,6 +170,10 @@ internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, str
     /// <summary>Its position among all requests of the topology, from 1.</summary>
     [JsonIgnore]
     public long Number { get; init; }
+
+    /// <summary>The database of an SQL command; otherwise null.</summary>
+    [JsonIgnore]
+    public string? Database { get; init; }
 
     /// <summary>The end of a text that was cut, which in a long query has the tables and the order; otherwise empty.</summary>
     [JsonIgnore]

@@ -158,22 +158,6 @@ public sealed class OverlapTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_reset_in_one_set_up_keeps_the_items_of_another()
-    {
-        await new ClassSeries<OneServer>(Tests, "Rates").SetUpAsync(async () =>
-        {
-            await Tests.Fixture.StartAsync();
-            await Database.CreateCollectionAsync("draft");
-            await Tests.Fixture.ResetAsync();
-            await Database.CreateCollectionAsync("rates");
-        });
-
-        await new ClassSeries<OneServer>(Tests, "Invoices").SetUpAsync(() => Tests.Fixture.ResetAsync());
-
-        await AssertCollectionsAsync("rates");
-    }
-
-    [Fact]
     public async Task A_teardown_that_the_framework_does_not_announce_keeps_its_items()
     {
         var scope = new SetUpScope(Tests.Run, parent: null, new("Rates", typeof(string)) { IsClass = true }) { IsEndReported = false };

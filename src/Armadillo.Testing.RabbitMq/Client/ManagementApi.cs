@@ -75,6 +75,9 @@ internal sealed class ManagementApi : IDisposable
         if (mustBeNew)
         {
             request.Headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
+
+            // The server refuses without reading the body, and may then close the connection under the next request.
+            request.Headers.ConnectionClose = true;
         }
 
         using var response = await _http.SendAsync(request, token).ConfigureAwait(false);

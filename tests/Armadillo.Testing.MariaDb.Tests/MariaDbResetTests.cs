@@ -36,6 +36,9 @@ public sealed class MariaDbResetTests
         Assert.Equal(("", "0"), (output, await MariaDbQuery.RunAsync(address, "SELECT count(*) FROM results")));
     }
 
+    [Fact]
+    public Task Full_text_scores_do_not_depend_on_earlier_tests() => FullTextScores.AssertStayAsync(new MariaDbSpec());
+
     private sealed class Jobs() : SystemFixture(new MariaDbSpec
     {
         Migrations = [SqlMigration.FromSql("CREATE TABLE jobs (id int PRIMARY KEY); CREATE TABLE results (id int PRIMARY KEY)")],

@@ -154,6 +154,10 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         Assert.Equal(0, (await conformance.RunAsync<ManyTables>()).FreshTopologies);
     }
 
+    [Fact]
+    public Task Full_text_scores_do_not_depend_on_earlier_tests() =>
+        FullTextScores.AssertStayAsync(new MariaDbSpec { Executable = Prerequisites.MySqlServer });
+
     private static StateChange<MariaDbServer> Change(string name, string sql) =>
         new(name, (server, _, _) => MariaDbQuery.RunAsync(server.ConnectionString, sql));
 

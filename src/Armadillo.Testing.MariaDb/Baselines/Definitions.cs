@@ -12,6 +12,13 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
 {
     private readonly HashSet<(string Name, string Text)> _definitions = definitions;
 
+    private readonly HashSet<string> _fullTextTables =
+    [
+        .. from definition in definitions
+           where definition.Text.Contains("\n  FULLTEXT KEY ", StringComparison.Ordinal)
+           select definition.Name,
+    ];
+
     /// <summary>The part that <see cref="ReadMySqlStateAsync"/> has read.</summary>
     private HashSet<(string Name, string Text)> MySqlState { get; init; } = [];
 
@@ -81,6 +88,8 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
     public bool HasNewTables(Definitions baseline) => _definitions
         .ExceptBy(baseline._definitions.Select(definition => definition.Name), definition => definition.Name)
         .Any(definition => definition.Name.StartsWith("table ", StringComparison.Ordinal));
+
+    public bool HasFullTextIndex(TableName table) => _fullTextTables.Contains($"table {table}");
 
     /// <summary>MySQL keeps the semicolon after a body that was sent in a batch, but not after one from a dump.</summary>
     private static (string Name, string Text) ToDefinition(string[] row) =>

@@ -7,6 +7,8 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 /// <summary>The databases that a session covers, as they are at the baseline.</summary>
 internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, Definitions Definitions)
 {
+    public FullTextIndexes FullText { get; } = new(Rows, Definitions);
+
     public static async Task<SavedDatabases> CaptureAsync(
         SqlSession session, ServerContext server, CaptureOptions options, CancellationToken cancellationToken)
     {
@@ -40,17 +42,18 @@ internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, D
             () => Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken).ConfigureAwait(false);
         if (reason is null)
         {
-            await ResetCountersAsync(session, Rows.Tables.Select(saved => saved.Table.Name), retry, cancellationToken)
+            await ResetCountersAsync(session, [.. Rows.Tables.Select(saved => saved.Table.Name)], retry, cancellationToken)
                 .ConfigureAwait(false);
         }
 
         return reason;
     }
 
-    /// <summary>Resets the counters of some tables, and the sequences that are not restored with the rows.</summary>
+    /// <summary>Resets the counters and full-text indexes of some tables, and the sequences that are not restored with the rows.</summary>
     public async Task ResetCountersAsync(
-        SqlSession session, IEnumerable<TableName> tables, LockRetry retry, CancellationToken cancellationToken)
+        SqlSession session, IReadOnlyList<TableName> tables, LockRetry retry, CancellationToken cancellationToken)
     {
+        await FullText.RebuildAsync(session, tables, retry, cancellationToken).ConfigureAwait(false);
         await Counters.RestoreAsync(session, tables, retry, cancellationToken).ConfigureAwait(false);
         foreach (var sequence in Rows.Tables.Select(saved => saved.Advancing).OfType<AdvancingSequence>())
         {

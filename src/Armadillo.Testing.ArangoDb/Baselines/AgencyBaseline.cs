@@ -11,6 +11,7 @@ internal sealed class AgencyBaseline(ArangoAgency arango, ArangoServer agent) : 
     private const int MaxWrites = 2;
 
     private readonly AgencyKeys _keys = new(arango.Exclusions);
+    private readonly StoredSettings _settings = new(arango, agent);
     private JsonObject _store = [];
     private JsonObject _transientStore = [];
 
@@ -22,11 +23,15 @@ internal sealed class AgencyBaseline(ArangoAgency arango, ArangoServer agent) : 
     {
         _store = await ReadStoreAsync(cancellationToken).ConfigureAwait(false);
         _transientStore = await ReadTransientStoreAsync(cancellationToken).ConfigureAwait(false);
+        await _settings.CaptureAsync(databases: [], cancellationToken).ConfigureAwait(false);
     }
 
-    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken) =>
-        await TryResetAsync(Agency, _store, ReadStoreAsync, cancellationToken).ConfigureAwait(false)
-        ?? await TryResetAsync(Agency.Transient, _transientStore, ReadTransientStoreAsync, cancellationToken).ConfigureAwait(false);
+    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        await _settings.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        return await TryResetAsync(Agency, _store, ReadStoreAsync, cancellationToken).ConfigureAwait(false)
+            ?? await TryResetAsync(Agency.Transient, _transientStore, ReadTransientStoreAsync, cancellationToken).ConfigureAwait(false);
+    }
 
     public override Task RestoreAsync(CancellationToken cancellationToken) =>
         throw new InvalidOperationException("an agency is not restored in place");
@@ -39,6 +44,7 @@ internal sealed class AgencyBaseline(ArangoAgency arango, ArangoServer agent) : 
         [
             .. values.Select(key => $"{key.Path}: {key.Value}"),
             .. transientValues.Select(key => $"transient {key.Path}: {key.Value}"),
+            .. await _settings.DumpAsync(cancellationToken).ConfigureAwait(false),
         ];
     }
 

@@ -29,6 +29,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     private readonly DatabaseClient _system = new(server, DatabaseClient.SystemDatabase);
     private readonly CoordinatorCaches _coordinators = new(arango, server);
     private readonly StoredUsers _users = new(new DatabaseClient(server, DatabaseClient.SystemDatabase));
+    private readonly StoredSettings _settings = new(arango, server);
     private readonly KeyCounters _keys = new(arango);
     private readonly Dictionary<string, StoredDatabase> _databases = [];
 
@@ -50,6 +51,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
             await _databases[database.Name].CaptureAsync(arango.Exclusions, cancellationToken).ConfigureAwait(false);
         }
 
+        await _settings.CaptureAsync(_databases.Keys, cancellationToken).ConfigureAwait(false);
         if (server.Claims is { } claims)
         {
             _claimedUsers = claims.List(DeploymentClaims.User);
@@ -75,6 +77,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         var position = await WritePosition.ReadAsync(arango, server, cancellationToken).ConfigureAwait(false);
         if (position is not null && position == _position)
         {
+            await _settings.RestoreAsync(cancellationToken).ConfigureAwait(false);
             return null;
         }
 
@@ -94,6 +97,8 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
             return e.Message;
         }
 
+        // After the data, because a database that the reset has created again has the default settings.
+        await _settings.RestoreAsync(cancellationToken).ConfigureAwait(false);
         if (arango is ArangoCluster { IsDeployment: false } cluster)
         {
             await cluster.Recovery.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -102,14 +107,15 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         return null;
     }
 
-    public override Task RestoreAsync(CancellationToken cancellationToken)
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
     {
         if (arango is not ArangoSingleServer { IsDeployment: false })
         {
             throw new InvalidOperationException($"{(arango.IsDeployment ? "a deployment" : "a cluster")} is not restored in place");
         }
 
-        return base.RestoreAsync(cancellationToken);
+        await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        await _settings.RestoreAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public override async Task<IReadOnlyCollection<string>?> FindWrittenTablesAsync(CancellationToken cancellationToken)
@@ -125,8 +131,11 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         return [.. names.SelectMany(some => some)];
     }
 
-    public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
-        new DataDump(server, _keys, arango.Exclusions).ReadAsync(cancellationToken);
+    public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
+    [
+        .. await new DataDump(server, _keys, arango.Exclusions).ReadAsync(cancellationToken).ConfigureAwait(false),
+        .. await _settings.DumpAsync(cancellationToken).ConfigureAwait(false),
+    ];
 
     private async Task EndRequestsAsync(ArangoServer owner, CancellationToken cancellationToken)
     {

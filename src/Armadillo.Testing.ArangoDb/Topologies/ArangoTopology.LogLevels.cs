@@ -5,7 +5,7 @@ namespace Armadillo.Testing.ArangoDb;
 
 public abstract partial class ArangoTopology
 {
-    private const string LogLevelRoute = "/_admin/log/level";
+    internal const string LogLevelRoute = "/_admin/log/level";
 
     /// <summary>Changes the log level of a topic on running servers.</summary>
     /// <param name="topic">For example <c>agency</c>, <c>replication</c> or <c>requests</c>.</param>

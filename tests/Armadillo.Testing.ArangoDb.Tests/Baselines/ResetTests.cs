@@ -107,7 +107,7 @@ public sealed class ResetTests
 
         var after = await ListRequestsAsync();
         Assert.Equal(before.Count(IsAboutCollection), after.Count(IsAboutCollection));
-        Assert.InRange(after.Count - before.Count, 2, 17);
+        Assert.InRange(after.Count - before.Count, 2, 21);
 
         static bool IsAboutCollection(string path) => path.Contains("_api/collection", StringComparison.Ordinal);
 

@@ -38,6 +38,26 @@ public sealed class TwoCoordinatorTests(TwoCoordinatorTests.Servers servers) : I
     }
 
     [Fact]
+    public async Task Log_levels_and_query_tracking_return_to_the_baseline_on_each_server()
+    {
+        const string Tracking = "/_db/shop/_api/query/properties";
+        const string Levels = "/_admin/log/level";
+        var before = "";
+        await RunInPlaceAsync(async () =>
+        {
+            before = await ReadAsync();
+            await SendAsync(1, $$"""PUT {{Tracking}} {"maxSlowQueries":3}""");
+            await Shop.SendAsync(Fixture.DbServers[0], $$"""PUT {{Levels}} {"backup":"TRACE"}""");
+            Assert.NotEqual(before, await ReadAsync());
+        });
+
+        await RunInPlaceAsync(async () => Assert.Equal(before, await ReadAsync()));
+
+        async Task<string> ReadAsync() =>
+            $"{await Fixture.Coordinators[1].GetAsync(Tracking)} {await Fixture.DbServers[0].GetAsync(Levels)}";
+    }
+
+    [Fact]
     public async Task Each_test_gets_the_first_autoincrement_key()
     {
         await RunInPlaceAsync(TakeTicketAsync);

@@ -39,6 +39,7 @@ internal static partial class PostgresDump
 
         // The dump lacks what is outside of the catalogs.
         var unlogged = await new UnloggedState(client).ReadAsync(cancellationToken).ConfigureAwait(false);
+        unlogged.RemoveAll(entry => entry.Kind == UnloggedState.ReloadKind);
         return [.. lines, .. unlogged.Select(entry => $"{entry.Kind}: {entry.Item}")];
     }
 

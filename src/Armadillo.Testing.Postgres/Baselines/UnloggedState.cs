@@ -6,6 +6,9 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// <summary>What a server keeps outside of all tables and catalogs, so that the write-ahead log shows no change of a row for it.</summary>
 internal sealed class UnloggedState(SuperuserClient client)
 {
+    /// <summary>No view lists a custom setting such as <c>app.flag</c>, and only a restart undefines one, so any reload counts.</summary>
+    public const string ReloadKind = "the loaded configuration";
+
     private const string SettingsKind = "the settings of the server";
     private const string LoadTimeKind = "load time";
 
@@ -19,15 +22,23 @@ internal sealed class UnloggedState(SuperuserClient client)
 
     /// <summary>The slowest query of a reset, so it runs only when the server has loaded its files again.</summary>
     /// <remarks>The session turns off <c>statement_timeout</c>, which changes its source but not its reset value.</remarks>
-    private const string SettingsQuery =
-        "SELECT name || ' = ' || reset_val FROM pg_settings WHERE source = 'configuration file' OR name = 'statement_timeout'";
+    private const string SettingsQuery = $"""
+        SELECT '{SettingsKind}', name || ' = ' || reset_val
+            FROM pg_settings WHERE source = 'configuration file' OR name = 'statement_timeout'
+        UNION ALL SELECT '{ReloadKind}', extract(epoch FROM pg_conf_load_time())::text
+            WHERE pg_conf_load_time() > pg_postmaster_start_time()
+        """;
 
     private string _loadTime = "";
     private List<(string Kind, string Item)> _settings = [];
 
     /// <summary>Returns the kind of an item that only one of the two states has; null when they are the same.</summary>
-    public static string? FindChangedKind(List<(string Kind, string Item)> before, List<(string Kind, string Item)> after) =>
-        after.Except(before).Concat(before.Except(after)).Select(item => item.Kind).FirstOrDefault();
+    public static string? FindChangedKind(List<(string Kind, string Item)> before, List<(string Kind, string Item)> after)
+    {
+        // A restart forgets a reload that is part of the baseline.
+        var removed = before.Except(after).Where(item => item.Kind != ReloadKind);
+        return after.Except(before).Concat(removed).Select(item => item.Kind).OrderBy(kind => kind == ReloadKind).FirstOrDefault();
+    }
 
     public static BatchedQuery<(string Kind, string Item)> CreateQuery() => new(Query, static row => (row.GetString(0), row.GetString(1)));
 
@@ -71,6 +82,6 @@ internal sealed class UnloggedState(SuperuserClient client)
         using var noTimeout = new NpgsqlCommand("SET statement_timeout = 0", connection);
         await noTimeout.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
         using var command = new NpgsqlCommand(SettingsQuery, connection);
-        return await command.ReadRowsAsync(row => (SettingsKind, row.GetString(0)), cancellationToken).ConfigureAwait(false);
+        return await command.ReadRowsAsync(row => (row.GetString(0), row.GetString(1)), cancellationToken).ConfigureAwait(false);
     }
 }

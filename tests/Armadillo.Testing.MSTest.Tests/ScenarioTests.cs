@@ -21,6 +21,17 @@ public sealed class HabitTests(HabitRun run) : IClassFixture<HabitRun>
 
         Assert.Contains("AssemblyWideFixture(typeof(StaticShelf))", refused.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void The_second_test_of_a_plain_class_fails_with_the_line_if_it_uses_a_fixture_that_needs_a_reset()
+    {
+        Assert.Equal(["Failed", "Passed"], run.GetOutcomes("PlainClass").Order(StringComparer.Ordinal));
+        var refused = run.GetResults("PlainClass").Single(result => result.Outcome == "Failed");
+
+        Assert.Contains("only the fixture without a reset is left", refused.Output, StringComparison.Ordinal);
+        Assert.Contains("plain [TestClass]. Replace that with [TopologyTests]", refused.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("cleanup", refused.Message, StringComparison.OrdinalIgnoreCase);
+    }
 }
 
 public sealed class SweptMSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")

@@ -26,7 +26,7 @@ public sealed class CacheResetTests
                 copy ??= tests.Fixture.Copy(ServeAsync).CreateClient();
                 foreach (var client in new[] { tests.Fixture.CreateClient(), copy })
                 {
-                    Assert.Equal("warm, gone", await client.GetStringAsync("/startup"));
+                    Assert.Equal("warm, original", await client.GetStringAsync("/startup"));
                     foreach (var path in paths)
                     {
                         seen.Add(await client.GetStringAsync(path));
@@ -45,11 +45,11 @@ public sealed class CacheResetTests
         var app = builder.Build();
         var memory = app.Services.GetRequiredService<IMemoryCache>();
         memory.Set("kept", "warm");
-        memory.Set("replaced", "gone");
+        memory.Set("replaced", "original");
         app.UseOutputCache();
         app.MapGet("/startup", () =>
         {
-            var entries = $"{memory.Get("kept")}, {memory.Get("replaced") ?? "gone"}";
+            var entries = $"{memory.Get("kept")}, {memory.Get("replaced")}";
             memory.Set("replaced", "of a test");
             return entries;
         });

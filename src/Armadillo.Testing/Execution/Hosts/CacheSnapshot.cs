@@ -24,16 +24,26 @@ internal sealed class CacheSnapshot
     /// <summary>Returns the present entries of the same caches.</summary>
     public CacheSnapshot TakeAgain() => new(() => _entries.Keys);
 
-    /// <summary>Evicts the entries that were added or replaced since. A lost entry stays lost, because its expiration is unknown.</summary>
-    public void EvictNewEntries() => UseCaches(() =>
+    /// <summary>Evicts new entries, and gives replaced ones their value back. A lost entry may have expired, and stays lost.</summary>
+    public void Restore() => UseCaches(() =>
     {
         foreach (var (cache, entries) in _entries)
         {
             foreach (var key in cache.Keys)
             {
-                if (!entries.TryGetValue(key, out var value) || !ReferenceEquals(value, cache.Find(key)))
+                if (entries.TryGetValue(key, out var value) && ReferenceEquals(value, cache.Find(key)))
+                {
+                    continue;
+                }
+
+                // The callback of the replaced entry may have disposed its value.
+                if (value is null or IDisposable or IAsyncDisposable)
                 {
                     cache.Evict(key);
+                }
+                else
+                {
+                    cache.Restore(key, value);
                 }
             }
         }
@@ -72,5 +82,8 @@ internal sealed class CacheSnapshot
         public object? Find(object key) => cache.Get(key);
 
         public void Evict(object key) => cache.Remove(key);
+
+        /// <summary>The options of the original entry cannot be read. A cache with a limit needs some size.</summary>
+        public void Restore(object key, object value) => cache.Set(key, value, new MemoryCacheEntryOptions { Size = 0 });
     }
 }

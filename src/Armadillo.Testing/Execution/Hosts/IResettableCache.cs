@@ -14,4 +14,7 @@ public interface IResettableCache
 
     /// <summary>Evicts an entry.</summary>
     void Evict(object key);
+
+    /// <summary>Gives an entry a value that <see cref="Find"/> has returned earlier. Default: evicts it.</summary>
+    void Restore(object key, object value) => Evict(key);
 }

@@ -28,7 +28,7 @@ internal sealed class CacheBaseline(Topology topology)
     {
         foreach (var start in Starts)
         {
-            (_snapshots.TryGetValue(start, out var snapshot) ? snapshot : start).EvictNewEntries();
+            (_snapshots.TryGetValue(start, out var snapshot) ? snapshot : start).Restore();
         }
     }
 }

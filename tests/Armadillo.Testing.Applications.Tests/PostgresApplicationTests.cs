@@ -83,19 +83,21 @@ public sealed class PostgresApplicationTests
         await using var system = await TestSystem.CreateAsync(new PostgresSpec(), verifyReset: true);
         await RunAsync(system, """
             CREATE TABLE qrtz_triggers (sched_name text, trigger_group text, trigger_name text, state text);
+            CREATE TABLE qrtz_paused_trigger_grps (sched_name text, trigger_group text);
             INSERT INTO qrtz_triggers VALUES ('main', 'Ann''s', 'nightly', 'ACQUIRED'); CREATE SEQUENCE mt_events_sequence
             """);
         using var host = await system.StartApplicationAsync();
 
         await RunAsync(system, """
             UPDATE qrtz_triggers SET state = 'WAITING'; INSERT INTO qrtz_triggers VALUES ('main', 'Ann''s', 'of the test', 'WAITING');
+            INSERT INTO qrtz_paused_trigger_grps VALUES ('main', 'all');
             CREATE TABLE mt_doc_order AS SELECT nextval('mt_events_sequence')
             """);
         await system.ResetAsync();
 
-        Assert.Equal("nightly WAITING 0 2", await RunAsync(system, """
+        Assert.Equal("nightly WAITING 0 0 2", await RunAsync(system, """
             SELECT concat_ws(' ', string_agg(trigger_name || ' ' || state, ', '), (SELECT count(*) FROM mt_doc_order),
-                nextval('mt_events_sequence'))
+                (SELECT count(*) FROM qrtz_paused_trigger_grps), nextval('mt_events_sequence'))
             FROM qrtz_triggers
             """));
     }

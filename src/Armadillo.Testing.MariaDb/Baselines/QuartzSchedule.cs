@@ -19,6 +19,8 @@ internal sealed class QuartzSchedule(List<string> newRows)
         ("qrtz_blob_triggers", TriggerKey),
         ("qrtz_triggers", TriggerKey),
         ("qrtz_job_details", "sched_name, job_group, job_name"),
+        ("qrtz_paused_trigger_grps", "sched_name, trigger_group"),
+        ("qrtz_calendars", "sched_name, calendar_name"),
     ];
 
     public static async Task<QuartzSchedule> CaptureAsync(

@@ -18,6 +18,8 @@ internal static class QuartzSchedule
         ("qrtz_blob_triggers", TriggerKey),
         ("qrtz_triggers", TriggerKey),
         ("qrtz_job_details", "sched_name, job_group, job_name"),
+        ("qrtz_paused_trigger_grps", "sched_name, trigger_group"),
+        ("qrtz_calendars", "sched_name, calendar_name"),
     ];
 
     /// <summary>Returns the statements that delete what is scheduled from now on.</summary>

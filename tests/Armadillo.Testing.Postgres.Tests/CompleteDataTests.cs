@@ -10,13 +10,17 @@ public sealed class CompleteDataTests
     private const string Add = "INSERT INTO notes VALUES ('new'); SELECT count(*) FROM notes";
 
     [Fact]
-    public async Task A_TestDatabase_has_what_OnStartedAsync_has_written()
+    public async Task A_TestDatabase_has_what_OnStartedAsync_has_written_and_a_data_source_of_its_own()
     {
         await using var tests = new TestSeries<Seeded>(() => new());
 
         for (var round = 0; round < 2; round++)
         {
-            Assert.Empty(await tests.TryRunAsync<TestDatabase>(async own => Assert.Equal(2L, await RunAsync(own.ConnectionString, Add))));
+            Assert.Empty(await tests.TryRunAsync<TestDatabase>(async own =>
+            {
+                await using var source = own.DataSource;
+                Assert.Equal(2L, await own.ExecuteScalarAsync<long>(Add));
+            }));
         }
     }
 
@@ -40,11 +44,18 @@ public sealed class CompleteDataTests
         var problems = await tests.TryRunAsync<TestDatabase>(_ => RunAsync(tests.Fixture.ConnectionString, Add));
 
         Assert.Matches(@"changed notes in the main database.*\[ExclusiveAccess\]", Assert.Single(problems).Message);
+        var kept = "";
         Assert.Empty(await tests.TryRunAsync<TestDatabase>(async own =>
         {
-            Assert.Equal(0L, await RunAsync(tests.Fixture.ConnectionString, "SELECT count(*) FROM notes"));
+            kept = tests.Fixture.ConnectionString;
+            Assert.Equal(0L, await RunAsync(kept, "SELECT count(*) FROM notes"));
             await RunAsync(own.ConnectionString, Add);
         }));
+
+        problems = await tests.TryRunAsync<TestDatabase>(_ => RunAsync(kept, Add));
+        Assert.Contains("has run 'INSERT INTO notes", Assert.Single(problems).Message, StringComparison.Ordinal);
+        problems = await tests.TryRunAsync<TestDatabase>(_ => RunAsync(tests.Fixture.ConnectionString, "CREATE INDEX ON notes (text)"));
+        Assert.Contains("has run 'CREATE INDEX", Assert.Single(problems).Message, StringComparison.Ordinal);
     }
 
     private static async Task<object?> RunAsync(string connectionString, string sql)

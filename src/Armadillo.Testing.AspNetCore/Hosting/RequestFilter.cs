@@ -16,9 +16,14 @@ internal sealed class RequestFilter(WrappedFixture servers, ApplicationWatch wat
 {
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
-        application.Use(handleAsync => context => servers.RunRequestAsync(() => HandleAsync(context, handleAsync)));
+        application.Use(handleAsync => context => servers.RunRequestAsync(() => TrackAsync(context, handleAsync)));
         next(application);
     };
+
+    /// <summary>A GET may be the long poll of a client that serves several tests.</summary>
+    private Task TrackAsync(HttpContext context, RequestDelegate handleAsync) => HttpMethods.IsGet(context.Request.Method)
+        ? HandleAsync(context, handleAsync)
+        : watch.Requests.RunAsync(() => HandleAsync(context, handleAsync), isStream: () => context.Response.HasStarted, context.Abort);
 
     private async Task HandleAsync(HttpContext context, RequestDelegate handleAsync)
     {

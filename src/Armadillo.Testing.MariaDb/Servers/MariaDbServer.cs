@@ -45,7 +45,7 @@ public sealed class MariaDbServer : IRecordableResource
         {
             if (_topology.GetUsersOf(Instance).Count == 0)
             {
-                _topology.NoteUseOfMainDatabase(Instance, () => CreateRecordReader(MainDatabase));
+                _topology.NoteUseOfMainDatabase(Instance, MainDatabase.Name, () => CreateRecordReader(MainDatabase));
             }
 
             return Instance.Access["connectionString"];

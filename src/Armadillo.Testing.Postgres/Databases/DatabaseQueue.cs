@@ -154,6 +154,22 @@ internal sealed class DatabaseQueue(
         }
     }
 
+    /// <summary>Returns the main database with a data source for one test, which may dispose it, or leave state in its sessions.</summary>
+    public TestDatabase OpenMainDatabase()
+    {
+        var keepsDataSource = NpgsqlVersions.MustReuseDataSources;
+        var database = CreateHandle(1, keepsDataSource ? _ => MainDatabase.DataSource : createDataSource, CloseAsync);
+        database.GetServerRun = () => superuserClient.ServerRun;
+        _dropListener.Add(database);
+        return database;
+
+        Task CloseAsync(TestDatabase used)
+        {
+            _dropListener.Remove(used);
+            return used.CloseConnectionsAsync(keepsDataSource);
+        }
+    }
+
     /// <summary>Accepts a database that a test has used. It is dropped later.</summary>
     public async Task ReturnAsync(TestDatabase database)
     {
@@ -356,8 +372,8 @@ internal sealed class DatabaseQueue(
         return database;
     }
 
-    private TestDatabase CreateHandle(int number, Func<string, NpgsqlDataSource> getDataSource) =>
-        new(number, superuserClient.Access, clientPort, pooledPort, getDataSource, ReturnAsync)
+    private TestDatabase CreateHandle(int number, Func<string, NpgsqlDataSource> getDataSource, Func<TestDatabase, Task>? end = null) =>
+        new(number, superuserClient.Access, clientPort, pooledPort, getDataSource, end ?? ReturnAsync)
         {
             Replication = replicas,
             CreateOwnerDataSource = createDataSource,

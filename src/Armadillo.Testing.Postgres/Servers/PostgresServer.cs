@@ -311,7 +311,7 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     {
         if (!ServesApplication)
         {
-            Topology.NoteUseOfMainDatabase(Instance, () => new Records.PostgresRecords(this, Queue.MainDatabase));
+            Topology.NoteUseOfMainDatabase(Instance, Queue.MainDatabase.Name, () => new Records.PostgresRecords(this, Queue.MainDatabase));
         }
 
         return Queue.MainDatabase;

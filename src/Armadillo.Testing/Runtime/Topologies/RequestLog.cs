@@ -34,6 +34,9 @@ internal sealed partial class RequestLog(IReadOnlyList<Instance> instances) : ID
     /// <summary>Called in the execution context of code that has run a statement that changes rows, with its server.</summary>
     public Action<Instance>? OnWrite { get; set; }
 
+    /// <summary>The main database of each server whose address code has asked for, by the name of the server.</summary>
+    public ConcurrentDictionary<string, string> MainDatabases { get; } = [];
+
     /// <summary>Records until it is disposed.</summary>
     public void Start()
     {
@@ -54,7 +57,7 @@ internal sealed partial class RequestLog(IReadOnlyList<Instance> instances) : ID
     }
 
     [GeneratedRegex(@"^\s*(INSERT\s+INTO|UPDATE|DELETE\s+FROM|MERGE\s+INTO)\s", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex WritingStatement();
+    public static partial Regex WritingStatement();
 
     private void AddHttp(Activity activity, HttpResponseMessage? response)
     {

@@ -56,10 +56,13 @@ public static class ItemOwnership
     /// </summary>
     /// <param name="topology">The topology.</param>
     /// <param name="server">The server, whose main database no application may use.</param>
+    /// <param name="database">The name of that database.</param>
     /// <param name="createReader">Creates a reader of only that database.</param>
-    public static void NoteUseOfMainDatabase(this Topology topology, Instance server, Func<RecordReader> createReader)
+    public static void NoteUseOfMainDatabase(this Topology topology, Instance server, string database, Func<RecordReader> createReader)
     {
         ArgumentNullException.ThrowIfNull(topology);
+        ArgumentNullException.ThrowIfNull(server);
+        topology.Parts.Requests.MainDatabases[server.Name] = database;
         var lease = TestScope.Running?.Leases.All.FirstOrDefault(other => other.Topology == topology);
         if (lease is { IsIsolated: true, SharesData: false } && !LibraryWork.IsCurrent)
         {

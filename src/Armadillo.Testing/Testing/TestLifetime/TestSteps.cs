@@ -40,6 +40,7 @@ internal static class TestSteps
         lease.SetUps?.CreateAddressCheck(lease) ?? new NoStep(),
         lease.ChangedRows.ReadServers,
         lease.EndedConnections,
+        new RequestsOfTest(lease),
         new ClientState(lease),
         lease.MainDatabaseCheck,
         new TestResources(lease),

@@ -1,14 +1,16 @@
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailureData;
 using Armadillo.Testing.Records;
+using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>
-/// Fails a test that has an isolated resource, and leaves rows in a main database, which no reset follows. Only a test that has read the
-/// address of that database pays for the comparison.
+/// Fails a test that has an isolated resource, and changes a main database, which no reset follows. Only a test that has read the
+/// address of that database pays for a comparison of the rows. For other tests, and for the schema, the traced commands are the evidence.
 /// </summary>
-internal sealed class MainDatabaseCheck(TopologyLease lease) : TestStep
+internal sealed partial class MainDatabaseCheck(TopologyLease lease) : TestStep
 {
     private readonly Dictionary<Instance, Watch> _watches = [];
 
@@ -44,11 +46,43 @@ internal sealed class MainDatabaseCheck(TopologyLease lease) : TestStep
                 continue;
             }
 
-            lease.TestBed.RequestReplacement($"{lease.Run.Test.DisplayName} has changed the main database");
-            end.Problems.Add(new InvalidOperationException(
-                $"This test or one beside it has changed {table} in the main database of {watch.Server.Name}, which parallel tests share. "
-                + "Use the ConnectionString of the test's own database instead of the fixture's, or put [ExclusiveAccess] on the class."));
+            Fail(end, $"This test or one beside it has changed {table} in the main database of {watch.Server.Name}");
+            return;
         }
+
+        if (FindChangingCommand(watches) is { } command)
+        {
+            Fail(end, $"This test has run '{command.Text}' in the main database of {command.Instance}");
+        }
+    }
+
+    [GeneratedRegex(
+        @"^\s*(TRUNCATE|(CREATE(\s+UNIQUE|\s+OR\s+REPLACE)?|ALTER)\s+(TABLE|INDEX|VIEW|FUNCTION|TRIGGER)|DROP\s+(TABLE|INDEX|VIEW))\s",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex SchemaStatement();
+
+    private void Fail(TestEnd end, string change)
+    {
+        lease.TestBed.RequestReplacement($"{lease.Run.Test.DisplayName} has changed the main database");
+        end.Problems.Add(new InvalidOperationException($"{change}, which parallel tests share. "
+            + "Use the ConnectionString of the test's own database instead of the fixture's, or put [ExclusiveAccess] on the class."));
+    }
+
+    private ServerRequest? FindChangingCommand(List<Watch> watches)
+    {
+        var log = lease.Topology.Parts.Requests;
+        if (!lease.IsIsolated || lease.SharesData || log.MainDatabases.IsEmpty)
+        {
+            return null;
+        }
+
+        return log.Requests
+            .Where(request => request is { HasFailed: false, Database: not null } && ReferenceEquals(request.Test, lease.Run.Test))
+            .Where(request => log.MainDatabases.GetValueOrDefault(request.Instance) == request.Database)
+            .FirstOrDefault(request => SchemaStatement().IsMatch(request.Text) || IsUnwatchedWrite(request));
+
+        bool IsUnwatchedWrite(ServerRequest request) =>
+            !watches.Exists(watch => watch.Server.Name == request.Instance) && RequestLog.WritingStatement().IsMatch(request.Text);
     }
 
     private async Task<string?> FindChangedTableAsync(Watch watch)

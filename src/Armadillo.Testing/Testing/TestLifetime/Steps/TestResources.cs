@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Kits;
 
@@ -6,6 +7,8 @@ namespace Armadillo.Testing.TestLifetime.Steps;
 /// <summary>Creates the isolated resources that the test asks for, for example a database, and removes them afterwards.</summary>
 internal sealed class TestResources(TopologyLease lease) : TestStep
 {
+    private readonly ConcurrentQueue<(MainResource Factory, object Resource)> _mainResources = [];
+
     /// <summary>Creates a resource, which the end of this step removes.</summary>
     public static async Task<object> CreateAsync(TopologyLease lease, ITestResourceFactory factory)
     {
@@ -13,7 +16,9 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
         if (MainResource.Find(lease.TestBed, factory) is { } main)
         {
             ThrowUnlessReset(lease, factory.Type);
-            return await main.CreateAsync(lease.Run, lease.Run.CancellationToken).ConfigureAwait(false);
+            var handle = await main.CreateAsync(lease.Run, lease.Run.CancellationToken).ConfigureAwait(false);
+            lease.Steps.OfType<TestResources>().Single()._mainResources.Enqueue((main, handle));
+            return handle;
         }
 
         lease.Topology.Parts.Use.IsCallerOnSharedData.Value = lease.SharesData && !lease.IsIsolated;
@@ -48,6 +53,10 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
 
         // The cleanup is omitted after a crash, but services must always be disposed.
         await arguments.DisposeServicesAsync(lease.TestBed, end.Problems).ConfigureAwait(false);
+        foreach (var (factory, resource) in _mainResources)
+        {
+            await factory.ReleaseAsync(resource, end.Outcome).ConfigureAwait(false);
+        }
     }
 
     private static void ThrowUnlessReset(TopologyLease lease, Type resource)

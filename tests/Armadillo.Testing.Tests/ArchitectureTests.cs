@@ -80,7 +80,7 @@ public sealed partial class ArchitectureTests
     [Theory]
     [InlineData("AddActivityListener", "HookBoundary StartupHook")]
     [InlineData("IObserver<", "HookBoundary")]
-    [InlineData(": EventListener", "ApplicationUse HttpClientCalls SenderAnnouncements SocketConnects")]
+    [InlineData(": EventListener", "ApplicationUse HttpClientCalls SocketConnects")]
     [InlineData("FirstChanceException +=", "CopyExceptions DriverCommands ThrownExceptions")]
     [InlineData("AssemblyLoad +=", "NpgsqlVersions")]
     [InlineData(": IStartupFilter", "CaptureFilter FreePortFilter RequestFilter")]

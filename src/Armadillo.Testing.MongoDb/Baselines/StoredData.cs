@@ -98,7 +98,7 @@ internal sealed class StoredData
             changes.AddRange(pass == 1 ? lost : []);
             changes.RemoveAll(change => change.Collection.IsExcluded(_server.Exclusions));
             var hasCommands = changes.RemoveAll(change => change.Kind == "c" || change.Collection.IsStorage) > 0
-                || (Kept.Count > 0 && !keepsNewObjects);
+                || Kept.Exists(name => !keepsNewObjects || _isOfTests(name));
 
             // The profiler's collection is created without an entry in the oplog, so the first pass always looks at the catalog.
             if (pass == 1 || hasCommands || changes.Exists(change => !_catalog.Collections.ContainsKey(change.Collection)))
@@ -213,9 +213,18 @@ internal sealed class StoredData
             return null;
         }
 
+        var dropped = withIndexes ? await FindDroppableAsync(primary, current, added, cancellationToken).ConfigureAwait(false) : [];
+        foreach (var name in dropped)
+        {
+            await primary.RunAsync(name.Database, new("drop", name.Name), cancellationToken).ConfigureAwait(false);
+            await _server.DroppedFiles.AddAsync(primary, 1 + current.Collections[name].Indexes.Count, cancellationToken)
+                .ConfigureAwait(false);
+            current.Collections.Remove(name);
+            added.Remove(name);
+        }
+
         foreach (var name in added.Where(name => !current.Collections[name].IsView))
         {
-            // The collection itself stays, because dropping it would end the change streams of an application.
             await EmptyAsync(primary, name, cancellationToken).ConfigureAwait(false);
             if (current.Collections[name].HasValidator && _isOfTests(DeclaredObjects.Validator(name)))
             {
@@ -226,8 +235,32 @@ internal sealed class StoredData
 
         var isOfTests = FindNewIndexes(current).ToLookup(index => _isOfTests(index.ToString()));
         await DropIndexesAsync(primary, [.. isOfTests[true]], cancellationToken).ConfigureAwait(false);
-        Kept.AddRange([.. added.Select(name => $"collection {name}").Concat(isOfTests[false].Select(index => $"{index}")).Except(Kept)]);
+        if (withIndexes)
+        {
+            Kept.Clear();
+        }
+
+        Kept.AddRange([.. added.Select(DeclaredObjects.Collection).Concat(isOfTests[false].Select(index => $"{index}")).Except(Kept)]);
         return null;
+    }
+
+    /// <summary>
+    /// Returns the new collections and views that only tests have created, and to which no application has added an index or a validator.
+    /// An application's next write creates such a collection again, as its first would have.
+    /// </summary>
+    private async Task<List<CollectionName>> FindDroppableAsync(
+        MongoConnection primary, Catalog current, List<CollectionName> added, CancellationToken cancellationToken)
+    {
+        var ofTests = added.FindAll(name => _isOfTests(DeclaredObjects.Collection(name)));
+        ofTests.RemoveAll(name => current.Collections[name].HasValidator && !_isOfTests(DeclaredObjects.Validator(name)));
+        ofTests.RemoveAll(name => FindNewIndexes(current).Any(index => index.Collection == name && !_isOfTests(index.ToString())));
+        if (ofTests.Count > 0 && await ChangeStreams.FindAsync(primary, cancellationToken).ConfigureAwait(false) is not null)
+        {
+            // Dropping a collection would end its change streams, and send the others an event without a document.
+            ofTests.RemoveAll(name => !current.Collections[name].IsView);
+        }
+
+        return ofTests;
     }
 
     private IEnumerable<IndexName> FindNewIndexes(Catalog current)

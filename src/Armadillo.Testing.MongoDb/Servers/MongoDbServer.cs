@@ -11,7 +11,7 @@ namespace Armadillo.Testing.MongoDb;
 /// <para>The reset follows these rules:</para>
 /// <list type="bullet">
 /// <item><description>While an application is running, new collections and indexes stay, and the collections are emptied. Otherwise they
-/// are dropped. Indexes and validators that are proven to be a test's are always removed.</description></item>
+/// are dropped. What is proven to be a test's is removed even then.</description></item>
 /// <item><description>A transaction waits up to 5 s for a lock (<c>maxTransactionLockRequestTimeoutMillis</c>) instead of 5 ms, so that no
 /// reset makes it fail.</description></item>
 /// <item><description>Open transactions get 1 s to end, and are then aborted. Writers wait while the baseline is

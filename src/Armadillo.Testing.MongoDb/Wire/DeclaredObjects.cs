@@ -2,9 +2,12 @@ using Armadillo.Testing.MongoDb.Protocol;
 
 namespace Armadillo.Testing.MongoDb.Wire;
 
-/// <summary>Names the indexes and validators that commands declare, so that the reset can ask who has declared them.</summary>
+/// <summary>Names the objects that commands declare, so that the reset can ask who has declared them.</summary>
 internal static class DeclaredObjects
 {
+    /// <summary>Names a collection or a view.</summary>
+    public static string Collection(CollectionName collection) => $"collection {collection}";
+
     public static string Index(CollectionName collection, string name) => $"index {name} of {collection}";
 
     public static string Validator(CollectionName collection) => $"validator of {collection}";
@@ -23,7 +26,12 @@ internal static class DeclaredObjects
 
     public static IReadOnlyList<string> Read(string command, CollectionName collection, OrderedDictionary<string, object> fields)
     {
-        if (command is "create" or "collMod" && fields.ContainsKey("validator"))
+        if (command == "create")
+        {
+            return fields.ContainsKey("validator") ? [Collection(collection), Validator(collection)] : [Collection(collection)];
+        }
+
+        if (command == "collMod" && fields.ContainsKey("validator"))
         {
             return [Validator(collection)];
         }

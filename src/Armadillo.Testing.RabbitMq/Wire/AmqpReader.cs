@@ -142,6 +142,9 @@ internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
             case AmqpMethod.ConnectionOpen:
                 Database = TakeString(ref arguments);
                 return CreateSelectable("open", StatementRoles.Login, Database);
+            case AmqpMethod.ConnectionClose:
+                NoteClosedByClient();
+                return null;
             case AmqpMethod.ChannelOpen:
                 _channels.Remove(channel.Number);
                 return null;

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.ForeignServers;
 using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Records;
 
@@ -22,6 +23,19 @@ public static class ItemOwnership
         {
             topology.Parts.Use.CreatedItems.Enqueue((kind, item));
         }
+    }
+
+    /// <summary>
+    /// Notes who sends a request with the kit's HTTP client for tests, so that the reset can remove what only tests have declared. Call
+    /// this for every request. It adds a header to a test's declaration; see <see cref="Protocols.HttpWireProtocol.MayDeclare"/>.
+    /// </summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="request">The request, before it is sent.</param>
+    public static void NoteSender(this Topology topology, HttpRequestMessage request)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        ArgumentNullException.ThrowIfNull(request);
+        SenderAnnouncements.AnnounceRequest(topology, request);
     }
 
     /// <summary>

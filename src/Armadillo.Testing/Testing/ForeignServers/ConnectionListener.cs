@@ -58,10 +58,14 @@ internal static class ConnectionListener
             Sample = (ref options) =>
             {
                 var result = SampleDriver(ref options);
-                AnnounceDeclaration(driver, options.Tags ?? []);
+                SenderAnnouncements.AnnounceCommand(driver, options.Tags ?? []);
                 return result;
             },
-            ActivityStopped = OnDriverStopped,
+            ActivityStopped = activity =>
+            {
+                SenderAnnouncements.NoteSession(driver, activity.TagObjects);
+                OnDriverStopped(activity);
+            },
         };
         HookBoundary.Listen(Purpose, listener);
         return listener;
@@ -79,7 +83,7 @@ internal static class ConnectionListener
 
         if (connecting is { Host: "127.0.0.1", Port: { } port })
         {
-            SenderAnnouncements.Announce(port, static _ => Declarations.Connection);
+            SenderAnnouncements.Announce(port, Declarations.Connection);
         }
 
         return ActivitySamplingResult.None;
@@ -104,23 +108,18 @@ internal static class ConnectionListener
         if (FindAddress(driver, tags) is { } address)
         {
             // The command has not been sent yet.
-            return watch.Check(new ObservedConnection(address, driver)) is { } refusal
-                ? throw ForeignServerCheck.CreateRefusal(refusal)
-                : ActivitySamplingResult.None;
+            if (watch.Check(new ObservedConnection(address, driver)) is { } refusal)
+            {
+                throw ForeignServerCheck.CreateRefusal(refusal);
+            }
+
+            // Only later tags name the connection, which shows whether the application shares a client with the tests.
+            return tracing.NameDeclaration is null ? ActivitySamplingResult.None : ActivitySamplingResult.AllData;
         }
 
         var namesServerLater = tracing.NeedsActivity?.Invoke(options.Name, tags) is true
             || tracing.OpensConnection?.Invoke(options.Name) is true;
         return namesServerLater ? ActivitySamplingResult.AllData : ActivitySamplingResult.None;
-    }
-
-    private static void AnnounceDeclaration(DriverTracing driver, IEnumerable<KeyValuePair<string, object?>> tags)
-    {
-        if (driver.NameDeclaration?.Invoke(tags) is { } name
-            && tags.FirstOrDefault(tag => driver.PortTags.Contains(tag.Key)).Value is { } port)
-        {
-            SenderAnnouncements.Announce(Convert.ToInt32(port, CultureInfo.InvariantCulture), _ => name);
-        }
     }
 
     private static void OnDriverStopped(Activity activity)

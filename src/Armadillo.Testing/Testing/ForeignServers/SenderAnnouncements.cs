@@ -1,5 +1,5 @@
-using System.Diagnostics.Tracing;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.CallSites;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Links;
@@ -7,61 +7,74 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.ForeignServers;
 
-/// <summary>Tells the <see cref="Declarations"/> of a topology whether the code that connects or sends a request is a test.</summary>
+/// <summary>Tells the <see cref="Declarations"/> of a topology in whose execution context a client connects or sends a request.</summary>
 internal static class SenderAnnouncements
 {
     private const string Purpose = "find out whether a test sends a request";
 
-    private static readonly Lazy<HttpRequests> _httpRequests = new();
+    private static bool IsInApplication => ApplicationWatch.Current is not null || ApplicationThreads.Current is not null;
 
-    public static void ListenToHttp() => _ = _httpRequests.Value;
-
-    /// <summary>Announces something that the calling code is about to send.</summary>
-    /// <param name="port">Its destination.</param>
-    /// <param name="nameRequest">Gets the protocol of that port, and names the request; null if it declares nothing.</param>
-    public static void Announce(int port, Func<IWireProtocol, string?> nameRequest) => HookBoundary.Run(Purpose, () =>
+    /// <summary>Announces a connection or a request that the calling code is about to send to a port.</summary>
+    public static void Announce(int port, string request) => HookBoundary.Run(Purpose, () =>
     {
         foreach (var topology in ApplicationWatch.Topologies)
         {
-            if (topology.Parts.Links is { } links && links.FindProtocolForTests(port) is { } protocol && nameRequest(protocol) is { } name)
+            if (topology.Parts.Links is { } links && links.FindTargetForTests(port) is { Protocol: not null })
             {
-                links.Declarations.Announce(port, name, IsTest(topology));
+                links.Declarations.Announce(port, request, IsInTest(topology));
             }
         }
     });
 
-    /// <summary>The context proves a test only as long as tests cannot call the code of an application in their own context.</summary>
-    private static bool IsTest(Topology topology)
+    /// <summary>Announces a command that a driver is about to send, by the first tags of its activity.</summary>
+    public static void AnnounceCommand(DriverTracing driver, IEnumerable<KeyValuePair<string, object?>> tags)
     {
-        var isInApplication = ApplicationWatch.Current is not null || ApplicationThreads.Current is not null;
-        if (isInApplication || LocalFailurePoints.Current is not { RunningTest: not null })
+        if (driver.NameDeclaration?.Invoke(tags) is { } name && DriverCommands.FindNumber(tags, driver.PortTags) is { } port)
         {
-            return false;
+            Announce((int)port, name);
         }
-
-        // Nothing shows whether a test has taken the services of a copy, or of a host that no fixture has started.
-        return ApplicationWatch.Of(topology).ToList() is [{ IsCopy: false, UnusedServers.AreServicesUsed: false }]
-            && topology.Activity.Hosts.Count() == 1;
     }
 
-    /// <summary>Listens to events, because an activity would add the header <c>traceparent</c> to each request.</summary>
-    private sealed class HttpRequests : EventListener
+    /// <summary>Notes the connection that a command of an application has used, by the last tags of its activity.</summary>
+    public static void NoteSession(DriverTracing driver, IEnumerable<KeyValuePair<string, object?>> tags)
     {
-        protected override void OnEventSourceCreated(EventSource eventSource)
+        if (driver.NameDeclaration is null || !IsInApplication)
         {
-            if (eventSource.Name == "System.Net.Http")
-            {
-                EnableEvents(eventSource, EventLevel.Informational);
-            }
+            return;
         }
 
-        protected override void OnEventWritten(EventWrittenEventArgs eventData)
+        if (DriverCommands.FindNumber(tags, driver.PortTags) is { } port
+            && DriverCommands.FindNumber(tags, driver.SessionIdTags) is { } session)
         {
-            if (eventData is { EventName: "RequestStart", Payload: [_, _, int port, string target, ..] })
+            foreach (var topology in ApplicationWatch.Topologies)
             {
-                var path = target.Split('?')[0];
-                Announce(port, protocol => protocol is HttpWireProtocol http && http.MayDeclare(path) ? path : null);
+                topology.Parts.Links?.Declarations.NoteSessionOfApplication((int)port, session);
             }
         }
     }
+
+    /// <summary>Announces a request of the HTTP client that a kit gives to tests.</summary>
+    public static void AnnounceRequest(Topology topology, HttpRequestMessage request)
+    {
+        if (topology.Parts.Links is not { } links || request.RequestUri is not { IsAbsoluteUri: true } address
+            || links.FindTargetForTests(address.Port) is not { Protocol: HttpWireProtocol protocol } target)
+        {
+            return;
+        }
+
+        if (IsInApplication)
+        {
+            links.Declarations.Doubt(target.Server);
+        }
+        else if (protocol.MayDeclare(address.AbsolutePath) && IsInTest(topology))
+        {
+            request.Headers.Add(HttpBody.TestHeader, "true");
+        }
+    }
+
+    /// <summary>A host that no fixture has started has the clients and the addresses of the tests, so nothing tells it from them.</summary>
+    private static bool IsInTest(Topology topology) => !IsInApplication
+        && LocalFailurePoints.Current is { RunningTest: not null }
+        && ApplicationWatch.Of(topology).ToList() is [{ IsCopy: false }]
+        && topology.Activity.Hosts.Count() == 1;
 }

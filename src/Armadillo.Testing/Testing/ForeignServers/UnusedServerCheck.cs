@@ -23,8 +23,6 @@ internal sealed class UnusedServerCheck(Type application, string fixtureName, Li
         _unusedBeforeStart.FindAll(server => !isCopy && server.MayHaveHadClients).ForEach(NoteUsed);
     }
 
-    public bool AreServicesUsed => _areServicesUsed;
-
     /// <inheritdoc cref="ApplicationWatch.NoteServicesUsed"/>
     public void NoteServicesUsed() => _areServicesUsed = true;
 

@@ -92,7 +92,7 @@ internal sealed class DriverCommands : IDisposable
         return null;
     }
 
-    private static long? FindNumber(IEnumerable<KeyValuePair<string, object?>> tags, IReadOnlyList<string> names)
+    public static long? FindNumber(IEnumerable<KeyValuePair<string, object?>> tags, IReadOnlyList<string> names)
     {
         var text = Convert.ToString(tags.FirstOrDefault(tag => names.Contains(tag.Key)).Value, CultureInfo.InvariantCulture);
         return long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;

@@ -3,8 +3,8 @@ using Armadillo.Testing.Protocols;
 namespace Armadillo.Testing.Links;
 
 /// <summary>
-/// Knows which objects of the servers only tests have declared. A link sees each declaration but not its sender, so hooks in the sender's
-/// execution context announce what the link is about to see. Whatever is not announced as a test's may be an application's.
+/// Knows which objects of the servers only tests have declared. A link sees each declaration but not its sender, so hooks announce in whose
+/// execution context it is sent. A test may call the code of an application, so the client must also prove to be a test's.
 /// </summary>
 internal sealed class Declarations
 {
@@ -14,7 +14,17 @@ internal sealed class Declarations
     private readonly Lock _lock = new();
     private readonly HashSet<(string Server, string Name)> _ofTests = [];
     private readonly HashSet<(string Server, string Name)> _ofOthers = [];
-    private readonly HashSet<string> _unreadableServers = [];
+    private readonly HashSet<string> _doubtfulServers = [];
+
+    /// <summary>Whether any client has a name, for each server whose clients can have one.</summary>
+    private readonly Dictionary<string, bool> _hasNamedClient = [];
+
+    /// <summary>The server of each connection whose client has no name.</summary>
+    private readonly Dictionary<(int Port, long Id), string> _unnamedSessions = [];
+
+    /// <summary>The connections that count as a test's only if their client closes them before the reset.</summary>
+    private readonly HashSet<Listener> _unclosed = [];
+
     private readonly Dictionary<(int Port, string Request), (int Count, bool AreOfTests)> _announced = [];
 
     public void Announce(int port, string request, bool isOfTest)
@@ -39,11 +49,42 @@ internal sealed class Declarations
     /// <summary>Returns the listener for the reader of a connection that a link has just accepted.</summary>
     public IDeclarationListener Accept(LinkTarget target) => new Listener(this, target, Claim(target.Port, Connection));
 
+    /// <summary>Notes that an application uses a connection. One without a name belongs to a client that tests use too.</summary>
+    public void NoteSessionOfApplication(int port, long id)
+    {
+        lock (_lock)
+        {
+            if (_unnamedSessions.TryGetValue((port, id), out var server))
+            {
+                _doubtfulServers.Add(server);
+            }
+        }
+    }
+
+    /// <summary>Notes that an application may have declared any object of a server.</summary>
+    public void Doubt(string server)
+    {
+        lock (_lock)
+        {
+            _doubtfulServers.Add(server);
+        }
+    }
+
+    /// <summary>Decides for a reset. A connection that is still open then has outlived its test, and never counts again.</summary>
     public bool IsOnlyOfTests(string server, string name)
     {
         lock (_lock)
         {
-            return _ofTests.Contains((server, name)) && !_ofOthers.Contains((server, name)) && !_unreadableServers.Contains(server);
+            foreach (var connection in _unclosed)
+            {
+                connection.Disown();
+            }
+
+            _unclosed.Clear();
+
+            // Until a client has a name, the application may have got the connection string of the tests.
+            return _hasNamedClient.GetValueOrDefault(server, defaultValue: true) && !_doubtfulServers.Contains(server)
+                && _ofTests.Contains((server, name)) && !_ofOthers.Contains((server, name));
         }
     }
 
@@ -63,9 +104,31 @@ internal sealed class Declarations
 
     private sealed class Listener(Declarations all, LinkTarget target, bool isOpenedByTest) : IDeclarationListener
     {
+        /// <summary>What the connection has declared or relied on while it counted as a test's.</summary>
+        private readonly HashSet<string> _used = [];
+        private bool _isOfTest = isOpenedByTest;
+        private bool _isUnnamed;
+
         public void OnDeclared(IReadOnlyList<string> names, string? request)
         {
-            var isOfTest = request is null ? isOpenedByTest : all.Claim(target.Port, request);
+            lock (all._lock)
+            {
+                if (request is not null)
+                {
+                    OnDeclared(names, all.Claim(target.Port, request) && _isUnnamed);
+                    return;
+                }
+
+                OnDeclared(names, _isOfTest);
+                foreach (var name in names)
+                {
+                    OnRelied(name);
+                }
+            }
+        }
+
+        public void OnDeclared(IEnumerable<string> names, bool isOfTest)
+        {
             lock (all._lock)
             {
                 (isOfTest ? all._ofTests : all._ofOthers).UnionWith(names.Select(name => (target.Server, name)));
@@ -74,18 +137,49 @@ internal sealed class Declarations
 
         public void OnRelied(string name)
         {
-            if (!isOpenedByTest)
+            lock (all._lock)
             {
-                OnDeclared([name], request: null);
+                if (!_isOfTest)
+                {
+                    OnDeclared([name], isOfTest: false);
+                    return;
+                }
+
+                _used.Add(name);
+                all._unclosed.Add(this);
             }
         }
 
-        public void OnUnreadable()
+        public void OnHandshake(long sessionId, bool isNamed)
         {
             lock (all._lock)
             {
-                all._unreadableServers.Add(target.Server);
+                _isUnnamed = !isNamed;
+                all._hasNamedClient[target.Server] = isNamed || all._hasNamedClient.GetValueOrDefault(target.Server);
+
+                // A server that has restarted uses its IDs again.
+                all._unnamedSessions.Remove((target.Port, sessionId));
+                if (_isUnnamed)
+                {
+                    all._unnamedSessions.Add((target.Port, sessionId), target.Server);
+                }
             }
+        }
+
+        public void OnClosedByClient()
+        {
+            lock (all._lock)
+            {
+                all._unclosed.Remove(this);
+            }
+        }
+
+        public void OnUnreadable() => all.Doubt(target.Server);
+
+        public void Disown()
+        {
+            _isOfTest = false;
+            OnDeclared(_used, isOfTest: false);
         }
     }
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net.Sockets;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
-using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Links;
 
@@ -70,9 +69,9 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     /// <summary>The observed connections that are open. Only the loop may use them.</summary>
     public List<ConnectionTap> Taps => [.. _connections.Keys.Select(connection => connection.Tap).OfType<ConnectionTap>()];
 
-    /// <summary>Returns the protocol of the server that tests reach at a port; null for none.</summary>
-    public IWireProtocol? FindProtocolForTests(int port) => Callers.Endpoints.SelectMany(endpoint => endpoint.Targets)
-        .FirstOrDefault(target => target.IsForTests && target.Port == port && !IsClosed)?.Protocol;
+    /// <summary>Returns the target that tests reach at a port; null for none.</summary>
+    public LinkTarget? FindTargetForTests(int port) => Callers.Endpoints.SelectMany(endpoint => endpoint.Targets)
+        .FirstOrDefault(target => target.IsForTests && target.Port == port && !IsClosed);
 
     /// <summary>Runs a command on the loop, where gates and taps live.</summary>
     /// <returns>Its result; the default when the links have closed.</returns>

@@ -9,6 +9,9 @@ namespace Armadillo.Testing.Protocols;
 /// <param name="keepsText">Whether it keeps the headers and the body.</param>
 internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
 {
+    /// <summary>The header with which the client of a kit marks a declaration that it sends in the context of a test.</summary>
+    public const string TestHeader = "X-ARMADILLO-SENT-BY-TEST";
+
     /// <summary>Servers refuse a request with a tenth of that.</summary>
     private const int MaxHeaders = 1000;
 
@@ -23,6 +26,8 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
     public bool ExpectsContinue { get; private set; }
 
     public bool IsCompressed { get; private set; }
+
+    public bool HasTestHeader { get; private set; }
 
     public string? IdempotencyKey { get; private set; }
 
@@ -68,6 +73,9 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
                     break;
                 case "CONTENT-ENCODING":
                     IsCompressed = !parts[^1].Equals("identity", StringComparison.OrdinalIgnoreCase);
+                    break;
+                case TestHeader:
+                    HasTestHeader = true;
                     break;
                 case "EXPECT":
                     ExpectsContinue = true;

@@ -23,6 +23,9 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
     /// <summary>The request whose body follows the server's interim response.</summary>
     private ProtocolRequest? _announced;
 
+    /// <summary>The last request with <see cref="HttpBody.TestHeader"/>. Its client does not send the next before the response.</summary>
+    private ProtocolRequest? _requestOfTest;
+
     private enum Part
     {
         StartLine,
@@ -64,7 +67,7 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
             if (_requestBody.ExpectsContinue)
             {
                 // The server may respond without the body, so the headers are the request.
-                return _announced = CreateRequest(body: null);
+                return _announced = NoteSender(CreateRequest(body: null));
             }
         }
 
@@ -76,7 +79,7 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         _requestPart = Part.StartLine;
         if (!_requestBody.ExpectsContinue)
         {
-            return CreateRequest(_requestBody.Content);
+            return NoteSender(CreateRequest(_requestBody.Content));
         }
 
         _announced!.AppendContent($"{_requestBody.Content}");
@@ -209,9 +212,9 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
 
     private ProtocolResponse CreateResponse(ProtocolRequest request, string? body)
     {
-        if (request.HttpTarget is { } target && protocol?.MayDeclare(target.Path) == true)
+        if (Declares(request.HttpTarget, _status))
         {
-            ReportDeclarations(target, body);
+            ReportDeclarations(request, body);
         }
 
         var response = DescribeResponse(request, body);
@@ -221,12 +224,19 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
     private bool Declares(HttpRequestTarget? target, string status) =>
         target is { Method: "POST" or "PUT" } && status[0] == '2' && protocol?.MayDeclare(target.Path) == true;
 
-    /// <summary>The sender announces a path without the method, so a request that declares nothing is reported too.</summary>
-    private void ReportDeclarations(HttpRequestTarget target, string? body)
+    private ProtocolRequest NoteSender(ProtocolRequest request)
     {
-        var names = Declares(target, _status) ? protocol!.ReadDeclarations(target, body) : [];
-        NoteDeclarations(names ?? [], target.Path);
-        if (names is null)
+        _requestOfTest = _requestBody!.HasTestHeader ? request : null;
+        return request;
+    }
+
+    private void ReportDeclarations(ProtocolRequest request, string? body)
+    {
+        if (protocol!.ReadDeclarations(request.HttpTarget!, body) is { } names)
+        {
+            DeclarationListener?.OnDeclared(names, isOfTest: request == _requestOfTest);
+        }
+        else
         {
             DeclarationListener?.OnUnreadable();
         }

@@ -30,6 +30,13 @@ public interface IWireProtocol
     /// <summary>The requests that belong to no database, so that only a failure point of the whole server can select them.</summary>
     StatementRoles RolesWithoutDatabase => StatementRoles.None;
 
+    /// <summary>
+    /// Returns the connection string for the application of a <c>WebFixture</c>, with a name that tells its connections from those of
+    /// tests. Default: unchanged.
+    /// </summary>
+    /// <param name="connectionString">The connection string or URL that tests get.</param>
+    string AddApplicationName(string connectionString) => connectionString;
+
     /// <summary>Creates the reader for a new connection. All readers of a server run on one thread, so they may share state.</summary>
     ProtocolReader CreateReader();
 }

@@ -39,14 +39,23 @@ public abstract class ProtocolReader
     /// <summary>Reports the objects that a request creates unless they exist, so that a reset can remove those of tests.</summary>
     /// <param name="names">The names by which the kit's baseline asks for them.</param>
     /// <param name="request">
-    /// What <see cref="DriverTracing.NameDeclaration"/> returns for the request. Each such request must be reported, also without names.
-    /// Default: the sender is whoever has opened the connection.
+    /// What <see cref="DriverTracing.NameDeclaration"/> returns for the request. Each such request must be reported, also without names,
+    /// and counts as a test's only after <see cref="NoteHandshake"/>. Default: the sender is whoever has opened the connection, which
+    /// counts as a test's only after <see cref="NoteClosedByClient"/>.
     /// </param>
     protected void NoteDeclarations(IReadOnlyList<string> names, string? request = null) => DeclarationListener?.OnDeclared(names, request);
 
     /// <summary>Reports an object that the client relies on without creating it. It stays unless the client is a test.</summary>
     /// <param name="name">The name, as for <see cref="NoteDeclarations"/>.</param>
     protected void NoteReliance(string name) => DeclarationListener?.OnRelied(name);
+
+    /// <summary>Reports that the client itself closes the connection. That of an application outlives a test.</summary>
+    protected void NoteClosedByClient() => DeclarationListener?.OnClosedByClient();
+
+    /// <summary>Reports how the client has introduced itself. That of a test has no name.</summary>
+    /// <param name="sessionId">The number of the connection, as in <see cref="DriverTracing.SessionIdTags"/>.</param>
+    /// <param name="isNamed">Whether it has given any name, such as that of <see cref="IWireProtocol.AddApplicationName"/>.</param>
+    protected void NoteHandshake(long sessionId, bool isNamed) => DeclarationListener?.OnHandshake(sessionId, isNamed);
 }
 
 /// <summary>Gets what a reader reports about the objects of its server.</summary>
@@ -54,7 +63,13 @@ internal interface IDeclarationListener
 {
     void OnDeclared(IReadOnlyList<string> names, string? request);
 
+    void OnDeclared(IEnumerable<string> names, bool isOfTest);
+
     void OnRelied(string name);
+
+    void OnHandshake(long sessionId, bool isNamed);
+
+    void OnClosedByClient();
 
     /// <summary>Notes that the client may have declared anything.</summary>
     void OnUnreadable();

@@ -171,6 +171,14 @@ public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
     public void MySQL_is_cached_only_if_its_options_reach_nothing_else(string option, bool isCached) =>
         Assert.Equal(isCached, InitialData.FindKey(Product.MySql, ["server"], [option]) is not null);
 
+    [Theory]
+    [NeedsNoServer]
+    [InlineData("mariadbd  Ver 11.4.5-MariaDB-ubu2404 for debian-linux-gnu on x86_64", 1)]
+    [InlineData("mariadbd  Ver 10.11.4-MariaDB-1~deb12u1 for debian-linux-gnu on x86_64", 0)]
+    [InlineData("mariadbd  Ver 11.8.3-MariaDB for Linux on x86_64", 0)]
+    public void Only_versions_whose_image_sets_another_collation_get_that_option(string version, int count) =>
+        Assert.Equal(count, ServerCommandLine.GetCollationOptions(version).Length);
+
     [Fact]
     [NeedsNoServer]
     public void A_replaced_executable_is_another_server_and_a_script_may_start_any()

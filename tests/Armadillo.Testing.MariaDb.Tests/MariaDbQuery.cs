@@ -8,7 +8,7 @@ internal static class MariaDbQuery
     /// <summary>Runs statements on a new connection, and returns the first value as text.</summary>
     public static async Task<string?> RunAsync(string connectionString, string sql)
     {
-        await using var connection = new MySqlConnection($"{connectionString};Pooling=false");
+        await using var connection = new MySqlConnection($"{connectionString};Pooling=false;AllowUserVariables=true");
         await connection.OpenAsync();
         return await RunAsync(connection, sql);
     }

@@ -68,7 +68,7 @@ public sealed class MariaDbSpecTests
         const string Query = "SELECT concat(@@time_zone, ' ', hour(from_unixtime(3600)))";
         var spec = new MariaDbSpec
         {
-            Settings = new Dictionary<string, string> { ["default_time_zone"] = "Asia/Tokyo" },
+            Settings = new Dictionary<string, string> { ["default_time_zone"] = "Asia/Tokyo", ["log_error"] = "elsewhere.log" },
             LoadTimeZones = false,
         };
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();

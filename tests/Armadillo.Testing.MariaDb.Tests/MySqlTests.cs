@@ -23,8 +23,9 @@ public class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schema), Sql
         INSERT INTO types VALUES (1.2345678, 0.1, 1.5, 257, '1', 'a,b', now(6), 2024, x'00ff', 'ü', '["Ł"]', point(1, 2), DEFAULT, DEFAULT);
         CREATE TABLE audit (id int); CREATE TABLE in_memory (id int) ENGINE MEMORY; INSERT INTO in_memory VALUES (1);
         CREATE TRIGGER audited AFTER INSERT ON audit FOR EACH ROW BEGIN DELETE FROM app.orders; DO 0; END;
+        LOAD DATA LOCAL INFILE '/dev/null' INTO TABLE in_memory;
         CREATE VIEW names AS SELECT name FROM customers;
-        CREATE FUNCTION answer() RETURNS int RETURN 1;
+        CREATE FUNCTION answer() RETURNS int DETERMINISTIC RETURN 1;
         CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DO DO 0;
         CREATE USER reader; GRANT SELECT ON customers TO reader;
         SET GLOBAL max_connections = 321;
@@ -168,6 +169,20 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         await AssertThatTheClientProgramsOfMariaDbAreRefusedAsync(server);
         await AssertThatAWaitForAnIdleSystemSeesEachWriteToARowAsync(server);
         await AssertThatClientsWithTlsAreReadAsync(server);
+        await AssertThatItRefusesWhatADefaultServerRefusesAsync(server);
+    }
+
+    private static async Task AssertThatItRefusesWhatADefaultServerRefusesAsync(MariaDbServer server)
+    {
+        await using var connection = new MySqlConnection($"{server.ConnectionString};Pooling=false");
+        await connection.OpenAsync();
+
+        Assert.Equal("0", await MariaDbQuery.RunAsync(connection, "SELECT @@local_infile"));
+        var missing = await Assert.ThrowsAsync<MySqlException>(() => MariaDbQuery.RunAsync(connection, "SELECT @forgotten"));
+        Assert.Contains("must be defined", missing.Message, StringComparison.Ordinal);
+        await using var copy = await server.CreateDatabaseAsync();
+        var unsafeFunction = await Assert.ThrowsAsync<MySqlException>(() => copy.ExecuteAsync("CREATE FUNCTION f() RETURNS int RETURN 1"));
+        Assert.Equal(MySqlErrorCode.BinLogUnsafeRoutine, unsafeFunction.ErrorCode);
     }
 
     private static async Task AssertThatATestDatabaseIsACopyForBothDriversAsync(MariaDbServer server)

@@ -100,10 +100,21 @@ internal sealed class SavedRows(
 
         // A later attempt need not compare the others again.
         candidates.RemoveAll(saved => !changes.Exists(change => change.Saved == saved));
-        return changes.Count == 0 ? null
-            : candidates.TrueForAll(saved => saved.Table.IsTransactional && !triggers.Contains(saved.Table.Name))
-                ? await WriteAsync(session, changes, cancellationToken).ConfigureAwait(false)
-                : await WriteLockedAsync(session, candidates, cancellationToken).ConfigureAwait(false);
+
+        // With GTIDs, MySQL refuses to lock tables of InnoDB and of other engines together.
+        foreach (var group in changes.GroupBy(change => change.Saved.Table is { IsMySql: true, IsTransactional: false }))
+        {
+            var written = group.Select(change => change.Saved).ToList();
+            var reason = written.TrueForAll(saved => saved.Table.IsTransactional && !triggers.Contains(saved.Table.Name))
+                ? await WriteAsync(session, [.. group], cancellationToken).ConfigureAwait(false)
+                : await WriteLockedAsync(session, written, cancellationToken).ConfigureAwait(false);
+            if (reason is not null)
+            {
+                return reason;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Returns the statements that advance sequences again whose ids code in the test process may still hold.</summary>

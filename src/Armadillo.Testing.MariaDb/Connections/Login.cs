@@ -34,6 +34,9 @@ internal sealed record Login(string Host, int Port, string User, string Password
         };
     }
 
+    /// <summary>Lets the statements of a migration or a test use <c>@name</c>. In an application, that is a forgotten parameter.</summary>
+    public static string AllowUserVariables(string connectionString) => $"{connectionString};Allow User Variables=true";
+
     /// <summary>Uses only the keys and values that both MySqlConnector and MySql.Data know, which neither one's builder does.</summary>
     public string ToConnectionString(string database)
     {
@@ -42,7 +45,6 @@ internal sealed record Login(string Host, int Port, string User, string Password
             ("Server", Host), ("Port", Port.ToString(CultureInfo.InvariantCulture)), ("User ID", User), ("Database", database),
             ("Password", Password), ("SSL Mode", SslMode == MySqlSslMode.None ? "Disabled" : SslMode.ToString()),
             ("SslCa", SslCa), ("SslCert", SslCert), ("SslKey", SslKey), ("AllowPublicKeyRetrieval", RetrievesPublicKey ? "true" : ""),
-            ("Allow User Variables", "true"),
         ];
         var text = new StringBuilder();
         foreach (var (key, value) in pairs.Where(pair => pair.Value.Length > 0))

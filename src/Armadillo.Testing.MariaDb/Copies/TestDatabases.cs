@@ -40,8 +40,9 @@ internal sealed class TestDatabases(ServerContext server)
 
     public async Task DropAsync(string name, CancellationToken cancellationToken)
     {
-        using (var pooled = new MySqlConnection(GetConnectionString(name)))
+        foreach (var connectionString in new[] { GetConnectionString(name), Login.AllowUserVariables(GetConnectionString(name)) })
         {
+            using var pooled = new MySqlConnection(connectionString);
             await MySqlConnection.ClearPoolAsync(pooled, cancellationToken).ConfigureAwait(false);
         }
 

@@ -58,10 +58,7 @@ internal static partial class ServerCommandLine
     private static readonly string[] _mySqlOptions =
     [
         // The X Protocol would listen on a fixed port and socket.
-        "--loose-mysqlx=0", "--innodb-redo-log-capacity=32M", "--local-infile=1",
-
-        // As in MariaDB. With the binary log, only a superuser can create triggers and functions.
-        "--skip-log-bin",
+        "--loose-mysqlx=0", "--innodb-redo-log-capacity=32M",
     ];
 
     /// <summary>Returns the arguments of the shell, up to the options that the spec gives.</summary>
@@ -89,6 +86,11 @@ internal static partial class ServerCommandLine
         ];
     }
 
+    /// <summary>Returns what the image of a version of MariaDB sets in its option file, and the server took as its default in 11.5.</summary>
+    /// <param name="version">The output of <c>--version</c>.</param>
+    public static string[] GetCollationOptions(string version) =>
+        VersionWithOldCollation().IsMatch(version) ? ["--character-set-collations=utf8mb4=utf8mb4_uca1400_ai_ci"] : [];
+
     /// <summary>Returns MariaDB's installer on this machine; null if it is missing, or the server is in an image.</summary>
     public static string? FindInstaller(ServerOptions options) =>
         options.Image is null ? ProgramSearch.FindBeside(options.Executable, Installer) : null;
@@ -109,4 +111,7 @@ internal static partial class ServerCommandLine
 
     [GeneratedRegex(@"^--(innodb.page.size|lower.case.table.names)=\w+$", RegexOptions.ExplicitCapture)]
     private static partial Regex InstallationOption();
+
+    [GeneratedRegex(@" Ver 11\.[34]\.\S*-MariaDB")]
+    private static partial Regex VersionWithOldCollation();
 }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Accounts;
 using Armadillo.Testing.MariaDb.Clients;
@@ -9,7 +10,7 @@ using Armadillo.Testing.MariaDb.Wire;
 namespace Armadillo.Testing.MariaDb.Launch;
 
 /// <summary>A server that the kit starts: its instance, the files that it and its clients read, and its database and user.</summary>
-internal sealed class ServerLaunch(ServerOptions options)
+internal sealed partial class ServerLaunch(ServerOptions options)
 {
     /// <summary>Prints the name of the server in an image, and then its version.</summary>
     private const string FindInImage = "for name; do command -v \"$name\" && exec \"$name\" --no-defaults --version; done; exit 127";
@@ -37,10 +38,14 @@ internal sealed class ServerLaunch(ServerOptions options)
             Name = options.Name,
             ResetDataDirectory = false,
             Container = options.Image is null ? null : new ContainerSpec(options.Image),
-            Readiness = Condition.LogLine(@"(^|ready for connections\. )Version: .* port: [1-9]").Then(Condition.Tcp()),
+
+            // The log line is the faster sign, but the spec's options may send it elsewhere.
+            Readiness = options.Arguments.Any(argument => LogOption().IsMatch(argument))
+                ? Condition.When("the server takes clients", TryLogInAsync)
+                : Condition.LogLine(@"(^|ready for connections\. )Version: .* port: [1-9]").Then(Condition.Tcp()),
         }.ToInstanceSpec();
-        ProgramQuestion[] questions = installed is null ? [new("/bin/sh", ["-c", FindInImage, "sh", .. ImageExecutables])]
-            : options.Executable is null ? []
+        ProgramQuestion[] questions = installed is null
+            ? [new("/bin/sh", ["-c", FindInImage, "sh", .. ImageExecutables])]
             : [new(installed, "--no-defaults", "--version")];
         return server with
         {
@@ -71,6 +76,7 @@ internal sealed class ServerLaunch(ServerOptions options)
                 plan.Self.Directories,
                 GetRootSecretPath(plan, UsersFile)),
             .. TurnsTlsOff(plan) ? ["--skip-ssl"] : Array.Empty<string>(),
+            .. plan.Answers.SelectMany(answer => ServerCommandLine.GetCollationOptions(answer.Output)),
             .. server.Arguments(plan),
             $"--bind-address={plan.Self.ListenAddress}",
         ];
@@ -117,6 +123,16 @@ internal sealed class ServerLaunch(ServerOptions options)
     /// </summary>
     private bool TurnsTlsOff(PlanContext plan) => plan.ObservesConnections && !GetProduct(plan).IsMySql && HasDefaultTls;
 
+    [GeneratedRegex(@"^--(loose.)?(log.error|syslog|silent.startup|lc.messages)", RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
+    private static partial Regex LogOption();
+
+    private async ValueTask<(bool IsMet, string Detail)> TryLogInAsync(ConditionContext context, CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(GetAdministrator((Instance)context.Target), cancellationToken).ConfigureAwait(false);
+        await session.DisposeAsync().ConfigureAwait(false);
+        return (true, "connected");
+    }
+
     private Task PrepareStopAsync(IInstanceInfo instance, CancellationToken cancellationToken)
     {
         var server = GetContext((Instance)instance);
@@ -126,7 +142,8 @@ internal sealed class ServerLaunch(ServerOptions options)
     private string? FindCacheKey(PlanContext plan, string? installed)
     {
         var product = GetProduct(plan);
-        List<string?> programs = [.. plan.Answers.Select(answer => answer.Output)];
+        var isDefaultServer = installed is not null && options.Executable is null;
+        List<string?> programs = isDefaultServer ? [] : [.. plan.Answers.Select(answer => answer.Output)];
         if (installed is null)
         {
             // An engine without the network of this machine may have other files too, and the script would copy in vain.

@@ -83,7 +83,10 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
             WorkingDirectory = directory,
             Files = [.. includes.Select(file => file.Path)],
         };
-        var result = await new ClientPrograms(server).RunAsync(command, cancellationToken).ConfigureAwait(false);
+        var loadsData = includes.Any(file => file.Script is null);
+        var result = await (loadsData
+            ? LocalInfile.RunAsync(server, command, cancellationToken)
+            : new ClientPrograms(server).RunAsync(command, cancellationToken)).ConfigureAwait(false);
         var invalidText = DescribeInvalidLines(includes, server.Instance.Directories.Root);
         if (ending.ShowsOpenTransaction(result.Error))
         {
@@ -105,7 +108,7 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
             throw new InvalidDataException($"{name}: the server replaced text. {warning}. {invalidText.Max()}".TrimEnd());
         }
 
-        if (includes.Any(file => file.Script is null) && FindDataLoss(scripts.Select(script => script.Content), result.Output) is { } loss)
+        if (loadsData && FindDataLoss(scripts.Select(script => script.Content), result.Output) is { } loss)
         {
             throw new InvalidDataException($"{name}: the server has changed or dropped rows. {loss}. Check the file and its line ends, "
                 + "or accept that with LOAD DATA LOCAL INFILE '…' IGNORE INTO TABLE.");

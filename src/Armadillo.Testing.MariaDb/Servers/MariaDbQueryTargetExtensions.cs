@@ -1,4 +1,5 @@
 using System.Reflection;
+using Armadillo.Testing.MariaDb.Connections;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb;
@@ -23,7 +24,7 @@ public static class MariaDbQueryTargetExtensions
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(database);
-        var connection = new MySqlConnection(database.ConnectionString);
+        var connection = new MySqlConnection(Login.AllowUserVariables(database.ConnectionString));
         await using var disposesConnection = connection.ConfigureAwait(false);
         using var command = CreateCommand(connection, sql, parameters);
         await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
@@ -43,7 +44,7 @@ public static class MariaDbQueryTargetExtensions
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(database);
-        var connection = new MySqlConnection(database.ConnectionString);
+        var connection = new MySqlConnection(Login.AllowUserVariables(database.ConnectionString));
         await using var disposesConnection = connection.ConfigureAwait(false);
         using var command = CreateCommand(connection, sql, parameters);
         await connection.OpenAsync(cancellationToken).ConfigureAwait(false);

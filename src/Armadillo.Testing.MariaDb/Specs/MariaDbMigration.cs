@@ -29,7 +29,8 @@ internal sealed class MariaDbMigration(SqlMigration migration)
         {
             if (migration.Code is not null)
             {
-                await migration.Code(server.Instance.Access["connectionString"], cancellationToken).ConfigureAwait(false);
+                var connectionString = Login.AllowUserVariables(server.Instance.Access["connectionString"]);
+                await migration.Code(connectionString, cancellationToken).ConfigureAwait(false);
                 return false;
             }
 

@@ -7,6 +7,13 @@ internal static class IneffectiveSettings
 {
     public static IEnumerable<string> Find(ArangoSpec spec)
     {
+        if (spec is AgencySpec { Arangod.Address: not null, ResetData: true })
+        {
+            // An agency does not record who wrote a key.
+            return ["The keys of an existing agency cannot be reset, because they may belong to others. Let the library start the servers, "
+                + $"or set {nameof(spec.ResetData)} = false and remove the keys in each test."];
+        }
+
         if (spec.Arangod!.Address is not null)
         {
             return ListLaunchSettings(spec).Select(name => $"{name} has no effect on an existing deployment, so remove it to run there.");

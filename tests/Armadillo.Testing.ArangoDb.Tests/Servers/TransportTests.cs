@@ -55,6 +55,14 @@ public sealed class TransportTests
         Assert.Contains("because TLS encrypts them", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_existing_agency_skips_the_tests_unless_they_do_without_a_reset()
+    {
+        var spec = new AgencySpec { Arangod = Arangod.FromAddress(new Uri("http://127.0.0.1:1")) };
+
+        Assert.Contains("ResetData = false", Assert.Throws<TestSkippedException>(spec.ToTopologySpec).Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("emulator", "^EncryptionAtRest encrypts nothing")]
     [InlineData("docker:arangodb:3.12", "^UnixSockets has no effect")]

@@ -1,7 +1,9 @@
 using Armadillo.Testing.NotesProgram;
+using Armadillo.Testing.Postgres;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
 
 namespace Armadillo.Testing.AspNetCore.Tests;
 
@@ -102,6 +104,45 @@ public sealed class ConfigurationTests(Notebook notebook)
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => own.StartAsync());
 
         Assert.Contains(problem, failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Needs("pgbouncer")]
+    public async Task An_application_gets_the_pooler_and_its_migrations_can_go_past_it()
+    {
+        await using var own = new Scripted(new PostgresSpec { Name = "Db", PgBouncer = true })
+        {
+            Settings = { ["Url"] = "{Db:url}", ["Migrations"] = "{Db:ownerConnectionString}" },
+        };
+        await own.StartAsync();
+
+        var pooled = own.Topology["Db-pgbouncer"].Access;
+        Assert.Equal((pooled["connectionString"], pooled["url"]), (Read(own.Services, "ConnectionStrings:Db"), Read(own.Services, "Url")));
+        Assert.Equal(own.Topology["Db"].Access["connectionString"], Read(own.Services, "Migrations"));
+    }
+
+    [Fact]
+    public async Task What_the_application_derives_from_its_connection_string_takes_effect_and_another_one_is_refused()
+    {
+        const string Key = "ConnectionStrings:Notes";
+        await using var own = new Scripted();
+        await own.StartAsync();
+
+        Action<ConfigurationManager>[] changes =
+        [
+            values => values[Key] += ";Timeout=7",
+            values => values.AddInMemoryCollection([new(Key, $"Timeout=7;{values[Key]}")]),
+            values => values[Key] = new NpgsqlConnectionStringBuilder(values[Key]) { Timeout = 7, MaxPoolSize = 3 }.ConnectionString,
+        ];
+        Assert.All(changes, change => Assert.Equal(7, new NpgsqlConnectionStringBuilder(Read(StartWith(change), Key)).Timeout));
+        var failure = Assert.Throws<InvalidOperationException>(() => StartWith(values => values[Key] = "Host=127.0.0.1;Port=1;Timeout=7"));
+        Assert.Contains($"Settings[\"{Key}\"] = ", failure.Message, StringComparison.Ordinal);
+
+        IServiceProvider StartWith(Action<ConfigurationManager> change) => own.Copy(builder =>
+        {
+            change(builder.Configuration);
+            return builder.Build().RunAsync();
+        }).Services;
     }
 
     private static string? Read(IServiceProvider services, string key) => services.GetRequiredService<IConfiguration>()[key];

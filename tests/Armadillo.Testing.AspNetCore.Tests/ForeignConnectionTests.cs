@@ -121,22 +121,6 @@ public sealed class ForeignConnectionTests
         Assert.StartsWith("[Scripted] The application has never connected to Reports", Assert.Single(_console), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [Needs("pgbouncer")]
-    [InlineData("Shop", true)]
-    [InlineData("Shop-pgbouncer", false)]
-    public async Task A_pooler_that_nothing_has_used_gets_a_warning_at_the_end(string server, bool warns)
-    {
-        var tests = Run(() => new Scripted(new PostgresSpec { Name = "Shop", PgBouncer = true }).With(ScriptedProgram.Serve(QueryAsync)));
-        tests.Fixture.Settings["ConnectionStrings:Shop"] = $"{{{server}:connectionString}}";
-        await using (tests)
-        {
-            await tests.RunAsync(async () => (await RequestAsync(tests.Fixture)).EnsureSuccessStatusCode());
-        }
-
-        Assert.Equal(warns ? ["{Shop-pgbouncer:connectionString}"] : [], _console.Select(line => line.Split('"')[3]));
-    }
-
     private static Task<HttpResponseMessage> RequestAsync(Scripted shop) => shop.CreateClient().GetAsync("/");
 
     internal static void Query(string connectionString)

@@ -9,26 +9,25 @@ namespace Armadillo.Testing.Kits.Tests;
 public sealed class DroppedMigrationTests
 {
     private readonly List<string> _ran = [];
-    private readonly List<string> _warnings = [];
 
     [Theory]
     [Needs("postgres")]
     [InlineData(true, "constructor spec configure")]
-    [InlineData(false, "configure")]
-    public Task PostgreSQL_runs_each_migration_or_warns(bool appends, string order) =>
+    [InlineData(false, "")]
+    public Task PostgreSQL_runs_each_migration_or_fails(bool appends, string order) =>
         CheckAsync(() => new OnPostgres(_ran, appends) { InitialSpec = new() { Migrations = [Sql("spec", _ran)] } }, order);
 
     [Theory]
     [Needs("mariadbd")]
     [InlineData(true, "spec constructor configure")]
-    [InlineData(false, "configure")]
-    public Task MariaDB_runs_each_migration_or_warns(bool appends, string order) =>
+    [InlineData(false, "")]
+    public Task MariaDB_runs_each_migration_or_fails(bool appends, string order) =>
         CheckAsync(() => new OnMariaDb(_ran, appends) { InitialSpec = new() { Migrations = [Sql("spec", _ran)] } }, order);
 
     [Theory]
     [InlineData(true, "constructor spec configure")]
-    [InlineData(false, "configure")]
-    public Task ArangoDB_runs_each_migration_or_warns(bool appends, string order) =>
+    [InlineData(false, "")]
+    public Task ArangoDB_runs_each_migration_or_fails(bool appends, string order) =>
         CheckAsync(() => new OnArango(_ran, appends) { InitialSpec = new() { Migrations = [Aql("spec", _ran)] } }, order);
 
     [Fact]
@@ -42,14 +41,13 @@ public sealed class DroppedMigrationTests
 
     private async Task CheckAsync(Func<ITopologyFixture> create, string order)
     {
-        await using var series = new TestSeries<ITopologyFixture>(create, new AssemblyRun(static _ => { }) { Warn = _warnings.Add });
+        await using var series = new TestSeries<ITopologyFixture>(create);
 
         using var entered = series.Run.Enter();
-        await series.Fixture.StartAsync();
+        var failure = await Record.ExceptionAsync(() => series.Fixture.StartAsync());
 
         Assert.Equal(order, string.Join(' ', _ran));
-        Assert.All(["constructor", "spec", "configure"], name =>
-            Assert.Equal(_ran.Contains(name) ? 0 : 1, _warnings.Count(warning => warning.Contains($"'{name}'", StringComparison.Ordinal))));
+        Assert.Matches(order.Length == 0 ? "would not run(?=.*'constructor').*'spec'" : "^$", $"{failure}");
     }
 
     private static SqlMigration Sql(string name, List<string> ran) =>

@@ -42,6 +42,9 @@ public sealed class PgBouncerTests : ServerTestBase
         await using var server = await StartAsync(new PostgresSpec
         {
             PgBouncer = true,
+
+            // The start must not depend on a line of the log.
+            Settings = new Dictionary<string, string> { ["log_min_messages"] = "panic" },
             PgBouncerSettings = new Dictionary<string, string> { ["pool_mode"] = "session", ["default_pool_size"] = "3" },
         });
 
@@ -63,7 +66,9 @@ public sealed class PgBouncerTests : ServerTestBase
             new PostgresSpec { PgBouncer = true, Migrations = [SqlMigration.FromSql("CREATE TABLE t (id integer)")] });
         await using var database = await server.CreateDatabaseAsync();
         await using var pooled = NpgsqlDataSource.Create(database.PooledConnectionString);
+        await using var withOptions = new NpgsqlConnection($"{database.PooledConnectionString};Options=-c statement_timeout=7s");
 
+        Assert.Matches("startup parameter", (await Assert.ThrowsAsync<PostgresException>(withOptions.OpenAsync)).MessageText);
         await Task.WhenAll(Enumerable.Range(0, 40).Select(async number =>
         {
             await using var connection = await pooled.OpenConnectionAsync();

@@ -22,12 +22,12 @@ public sealed class StartAdviceTests : ServerTestBase
     }
 
     [Fact]
-    public async Task Both_ways_to_put_pg_cron_into_the_template_get_advice()
+    public void Both_ways_to_put_pg_cron_into_the_template_get_advice()
     {
         var settings = new Dictionary<string, string> { ["cron.database_name"] = "template_tests" };
-        await using var server = await StartAsync(new PostgresSpec { Settings = settings });
+        var spec = new PostgresSpec { Settings = settings };
 
-        Assert.Matches("pg_cron.*application starts", SpecFixture.ReadWarnings(server.Topology));
+        Assert.Matches("pg_cron.*application starts", Assert.Throws<SpecException>(spec.ToTopologySpec).Message);
         Assert.Matches("pg_cron.*application starts", NamedDatabases.FindHint("ERROR:  can only create extension in database postgres"));
     }
 }

@@ -10,8 +10,9 @@ public sealed class SystemFixtureTests(SystemFixtureTests.Till till, TestDatabas
     [Fact]
     public async Task Each_server_finds_the_others_by_name()
     {
-        Assert.Equal(till["db"].Access["connectionString"], await till["web"].HttpClient.GetStringAsync("/setting/ConnectionStrings.Till"));
-        Assert.Equal(till["db-pgbouncer"].Access["url"], await till["web"].HttpClient.GetStringAsync("/setting/Pooled"));
+        var web = till["web"].HttpClient;
+        Assert.Equal(till["db-pgbouncer"].Access["connectionString"], await web.GetStringAsync("/setting/ConnectionStrings.Till"));
+        Assert.Equal(till["db"].Access["url"], await web.GetStringAsync("/setting/Direct"));
         Assert.Equal(till["cache"].Address, await till["web"].HttpClient.GetStringAsync("/setting/Cache"));
         await using var dataSource = NpgsqlDataSource.Create(till["db-pgbouncer"].Access["connectionString"]);
         await using var command = dataSource.CreateCommand("SELECT count(*) FROM sales");
@@ -55,7 +56,7 @@ public sealed class SystemFixtureTests(SystemFixtureTests.Till till, TestDatabas
             Environment =
             {
                 ["ConnectionStrings__Till"] = "{db:connectionString}",
-                ["Pooled"] = "{db-pgbouncer:url}",
+                ["Direct"] = "{db:ownerUrl}",
                 ["Cache"] = "{cache:address}",
             },
         },

@@ -6,11 +6,8 @@ namespace Tenants.Tests;
 public sealed class BillingBehindPooler : WebFixture<BillingContext>
 {
     public BillingBehindPooler()
-        : base(new PostgresSpec { Name = "Billing", ApplicationUser = "billing_app", PgBouncer = true })
-    {
-        Settings["ConnectionStrings:Billing"] = "{Billing-pgbouncer:connectionString}";
+        : base(new PostgresSpec { Name = "Billing", ApplicationUser = "billing_app", PgBouncer = true }) =>
         Settings["ConnectionStrings:Migrations"] = "{Billing:ownerConnectionString}";
-    }
 }
 
 public sealed class PoolerTests(BillingBehindPooler billing, TestDatabase database) : IClassFixture<BillingBehindPooler>

@@ -10,7 +10,7 @@ namespace Armadillo.Testing.AspNetCore.Configuration;
 
 /// <summary>
 /// Puts the values of the fixture above all sources of one application, and refuses the connection strings that are left. Only what test
-/// code states itself ranks higher: <c>UseSetting</c> and <c>AddInMemoryCollection</c>.
+/// code states itself ranks higher, with <c>UseSetting</c> and <c>AddInMemoryCollection</c>, and what the application derives from them.
 /// </summary>
 internal sealed class ApplicationConfiguration
 {
@@ -76,7 +76,6 @@ internal sealed class ApplicationConfiguration
         host.ConfigureServices((context, _) =>
         {
             RefuseUnreplaced((IConfigurationRoot)context.Configuration);
-            WarnOfHiddenExtensions((IConfigurationRoot)context.Configuration);
             _isChecked = true;
         });
         return EarlyConfiguration.Build(host, _webHost, StayOnTop);
@@ -114,6 +113,9 @@ internal sealed class ApplicationConfiguration
     /// <summary>UseConfiguration copies a whole file into the settings, and that may be the application's own.</summary>
     private static bool IsInFile(IConfigurationRoot configuration, string key, string value) =>
         configuration.Providers.OfType<FileConfigurationProvider>().Any(file => file.TryGet(key, out var stored) && stored == value);
+
+    private static bool IsDerived(string key, string? written, string? address) =>
+        written is not null && address is not null && new ConfiguredValue(key, written, ValueOrigin.Application).IsDerivedFrom(address);
 
     private ConfiguredValues Describe(IConfigurationRoot configuration) => new(configuration, (key, value) =>
     {
@@ -205,30 +207,25 @@ internal sealed class ApplicationConfiguration
     private bool Extends(string key, string value) => _fixtureValues.GetValueOrDefault(key) is { Length: > 0 } own
         && value != own && value.StartsWith(own, StringComparison.Ordinal);
 
-    /// <summary>An application can also append to a connection string by adding a source.</summary>
-    private void WarnOfHiddenExtensions(IConfigurationRoot configuration)
+    /// <summary>Returns what the application has made of an address of the fixture, as by appending an option; null for nothing.</summary>
+    private string? FindDerivedValue(IConfigurationRoot configuration, string key, string? address)
     {
-        foreach (var provider in configuration.Providers.OfType<MemoryConfigurationProvider>())
-        {
-            foreach (var key in _fixtureValues.Keys.Where(FixtureSettings.IsConnectionString))
-            {
-                if (provider.TryGet(key, out var value) && value is not null && Extends(key, value))
-                {
-                    WarnIfIgnored(key, value);
-                }
-            }
-        }
+        // The files of the application are not derived from anything, even if they name the same existing server.
+        var written = configuration.Providers.OfType<MemoryConfigurationProvider>()
+            .Select(provider => provider.TryGet(key, out var value) ? value : null)
+            .LastOrDefault(value => value is not null && value != address && value != _fixtureValues[key]);
+        return !_testValues.ContainsKey(key) && IsDerived(key, written, address) ? written : null;
     }
 
-    private void WarnIfIgnored(string key, string changed)
+    /// <summary>A value in <c>Settings</c> says that the user has seen the application's own value, and wants another one.</summary>
+    private void RefuseIfIgnored(string key, string? written)
     {
-        TryGetReplacement(key, out var kept);
-        kept ??= "";
-
-        // The user may have followed the warning, so that the fixture's value already ends with the appended text.
-        if (!changed.StartsWith(kept, StringComparison.Ordinal) || !kept.EndsWith(changed[kept.Length..], StringComparison.Ordinal))
+        TryGetReplacement(key, out var address);
+        var isIgnored = written != address && !IsDerived(key, written, address);
+        if (isIgnored && !_settings.Templates.ContainsKey(key))
         {
-            _watch.Warn(_settings.DescribeIgnoredChange(key));
+            _refusal = _settings.DescribeIgnoredChange(key);
+            ThrowIfRefused();
         }
     }
 
@@ -251,7 +248,8 @@ internal sealed class ApplicationConfiguration
         foreach (var key in _fixtureValues.Keys)
         {
             TryGetReplacement(key, out var replacement);
-            if (manager[key] is { Length: > 0 } visible && visible != replacement)
+            var expected = FindDerivedValue(manager, key, replacement) ?? replacement;
+            if (manager[key] is { Length: > 0 } visible && visible != expected)
             {
                 _refusal = $"The application has its own value of {key} until it calls Build, and may have stored it. Create its builder "
                     + "with WebApplication.CreateBuilder(args), or call builder.Configuration.AddCommandLine(args) after its last source.";
@@ -284,7 +282,13 @@ internal sealed class ApplicationConfiguration
                 owner._watch.CheckRead(() => owner.FindReadValue(getRoot(), key));
             }
 
-            return owner.TryGetReplacement(key, out value);
+            var isReplaced = owner.TryGetReplacement(key, out value);
+            if (owner._fixtureValues.ContainsKey(key))
+            {
+                value = owner.FindDerivedValue(getRoot(), key, value) ?? value;
+            }
+
+            return isReplaced;
         }
 
         public override void Set(string key, string? value)
@@ -296,7 +300,7 @@ internal sealed class ApplicationConfiguration
             }
             else if (owner._fixtureValues.ContainsKey(key))
             {
-                owner.WarnIfIgnored(key, value ?? "");
+                owner.RefuseIfIgnored(key, value);
             }
         }
     }

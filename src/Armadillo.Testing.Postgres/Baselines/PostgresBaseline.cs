@@ -3,6 +3,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Replication;
+using Armadillo.Testing.Postgres.Roles;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
@@ -112,6 +113,11 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             server.HasLastingApplication = false;
             await DropAbandonedDatabasesAsync().ConfigureAwait(false);
             await KeepConnectionsAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (!HasOnlyFastPath)
+        {
+            await CheckRolesAsync(cancellationToken).ConfigureAwait(false);
         }
 
         server.HasLastingApplication |= HasApplication && !Topology.Instances.Any(instance => instance.Plan.Spec.RestartAfterEachTest);
@@ -357,6 +363,27 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         catch (NpgsqlException)
         {
             // The test has dropped the database or the sequence. The position after the test before still holds.
+        }
+    }
+
+    /// <summary>An application or a set-up may have run migrations of its own.</summary>
+    private async Task CheckRolesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var lent = await server.KeptConnections.BorrowAsync(server.Queue.MainDatabase.Name, cancellationToken).ConfigureAwait(false);
+            await using var returnsConnection = lent.ConfigureAwait(false);
+            await server.Spec.RoleCheck.ThrowIfUnknownAsync(server.Access.Names, lent.Connection, cancellationToken).ConfigureAwait(false);
+            if (server.Spec.HasOrdinaryOwner)
+            {
+                await OrdinaryOwner.TakeOverAsync(server.Access.Names, lent.Connection, cancellationToken).ConfigureAwait(false);
+            }
+
+            lent.Complete();
+        }
+        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.InvalidCatalogName)
+        {
+            // A set-up has dropped the main database.
         }
     }
 

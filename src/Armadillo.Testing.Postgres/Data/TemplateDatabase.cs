@@ -29,6 +29,13 @@ internal static class TemplateDatabase
             await NamedDatabases.ThrowIfTablesAreElsewhereAsync(access, cancellationToken).ConfigureAwait(false);
         }
 
+        if (plan.HasOrdinaryOwner)
+        {
+            var template = await access.OpenForResetAsync(names.Template, cancellationToken).ConfigureAwait(false);
+            await using var closesTemplate = template.ConfigureAwait(false);
+            await OrdinaryOwner.TakeOverAsync(names, template, cancellationToken).ConfigureAwait(false);
+        }
+
         // Beside an application user, the owner stays a superuser, and needs no memberships.
         var grantedRoles = applicationUser is null ? "rolname !~ '^pg_'" : "false";
         var grantRoles = RoleMemberships.BuildStatement(access, grantedRoles, plan.InheritsRoles, isExistingServer: false);
@@ -197,4 +204,8 @@ internal sealed record MigrationPlan(
     IReadOnlyList<Migration> Dumps,
     Func<string, NpgsqlDataSource> CreateDataSource,
     Func<PostgresInstallation?> GetInstallation,
-    bool InheritsRoles);
+    bool InheritsRoles)
+{
+    /// <inheritdoc cref="PostgresSpec.HasOrdinaryOwner"/>
+    public bool HasOrdinaryOwner { get; init; }
+}

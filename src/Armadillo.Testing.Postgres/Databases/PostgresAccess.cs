@@ -52,7 +52,8 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     /// <summary>What applications need to use the main database, which is the first copy of the template.</summary>
     /// <param name="port">The port to connect to.</param>
     /// <param name="isPooled">Whether PgBouncer listens there.</param>
-    public Dictionary<string, string> Describe(int port, bool isPooled)
+    /// <param name="hasPooler">Whether PgBouncer stands in front of that port, so that migrations need a way past it.</param>
+    public Dictionary<string, string> Describe(int port, bool isPooled, bool hasPooler = false)
     {
         var database = new PostgresDatabase(
             Names.MainDatabase, Names.TestUser, TestPassword, isPooled ? Port : port, isPooled ? port : null)
@@ -76,6 +77,10 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         if (!isPooled && Names.ApplicationUser is not null)
         {
             values["owner"] = Names.User;
+        }
+
+        if (hasPooler || values.ContainsKey("owner"))
+        {
             values["ownerConnectionString"] = database.Owner.ConnectionString;
             values["ownerUrl"] = database.Owner.Url;
         }

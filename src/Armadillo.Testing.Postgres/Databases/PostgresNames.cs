@@ -55,9 +55,9 @@ internal sealed partial record PostgresNames
     /// <summary>Says why a database or a user cannot have these names.</summary>
     public static IEnumerable<string> FindProblems(string? database, string? user, string? applicationUser)
     {
-        if (applicationUser == Standard || applicationUser == (user ?? Default.User))
+        if (applicationUser == Standard)
         {
-            yield return $"ApplicationUser is '{applicationUser}', which is a superuser here; it must differ from User and from postgres.";
+            yield return $"ApplicationUser is {Standard}, a superuser. If production connects as that role, set User = \"{Standard}\" too.";
         }
 
         (string, string?, Regex)[] names =

@@ -29,6 +29,7 @@ internal static class PgBouncerBuilder
         {
             Name = GetName(serverName),
             Role = Role,
+            PoolerOf = serverName,
             Program = program,
             Scheme = "postgresql",
             CreateProtocol = static () => new PostgresProtocol(),
@@ -98,7 +99,7 @@ internal static class PgBouncerBuilder
             ["max_client_conn"] = "1000",
             ["server_login_retry"] = "0.05",
             ["query_wait_timeout"] = "5",
-            ["ignore_startup_parameters"] = "extra_float_digits,options",
+            ["ignore_startup_parameters"] = "extra_float_digits",
         };
         foreach (var (name, value) in changedSettings)
         {

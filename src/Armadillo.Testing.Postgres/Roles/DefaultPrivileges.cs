@@ -1,28 +1,23 @@
-using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Roles;
 
-/// <summary>Warns of <c>ALTER DEFAULT PRIVILEGES FOR ROLE</c> with a role that runs the migrations in production, but not here.</summary>
+/// <summary>Finds <c>ALTER DEFAULT PRIVILEGES FOR ROLE</c> with a role that may run the migrations in production, but not here.</summary>
 internal static class DefaultPrivileges
 {
-    public static async Task WarnAsync(
-        Instance server, PostgresNames names, NpgsqlConnection connection, CancellationToken cancellationToken)
+    /// <returns>Such a role, and an object that it would have given other privileges; null if there is none.</returns>
+    public static async Task<(string Role, string Example)?> FindUnusedAsync(
+        PostgresNames names, NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        var findings = await connection
-            .QueryAsync(BuildQuery(names), row => (Role: row.GetString(0), Example: row.GetString(1)), cancellationToken)
+        var findings = await connection.QueryAsync(BuildQuery(names), row => (row.GetString(0), row.GetString(1)), cancellationToken)
             .ConfigureAwait(false);
-        foreach (var (role, example) in findings)
-        {
-            server.WarnOnce($"the default privileges for the role {role} do not apply to objects such as {example}, because {names.User} "
-                + $"runs the migrations. If {role} runs them in production, set User = \"{role}\" in the PostgresSpec.");
-        }
+        return findings.Count == 0 ? null : findings[0];
     }
 
     /// <summary>
     /// Finds the roles that own no object of a kind, with one whose privileges would differ if they had created it. A dump has both
-    /// the defaults and the resulting grants, and so gets no warning.
+    /// the defaults and the resulting grants, and so is not found.
     /// </summary>
     private static string BuildQuery(PostgresNames names) => $"""
         WITH objects (name, kind, space, owner, acl) AS (

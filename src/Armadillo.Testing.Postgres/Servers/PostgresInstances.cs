@@ -40,7 +40,7 @@ public sealed class PostgresInstances
                 $"{_server.Instance.Name} is an existing server, on which named databases could belong to others.");
         }
 
-        if (_server.Spec.ApplicationUser is { } applicationUser)
+        if (_server.Spec.SeparateUser is { } applicationUser)
         {
             throw new NotSupportedException($"A named database has a user of its own, so it would not enforce the privileges of "
                 + $"the ApplicationUser '{applicationUser}'. Use CreateDatabaseAsync, or a spec without an ApplicationUser.");

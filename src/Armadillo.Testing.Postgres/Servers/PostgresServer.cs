@@ -32,7 +32,6 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     private readonly List<(TestDatabase Database, string? Test, ResourceOwner? Owner)> _createdDatabases = [];
 
     private readonly ConcurrentDictionary<TestDatabase, RoleSettings> _databasesOfParallelTests = [];
-    private readonly DroppedOptions? _droppedOptions;
     private TestDatabase? _exclusiveDatabase;
 
     internal PostgresServer(Topology topology, PostgresSpec spec)
@@ -44,7 +43,6 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
         PgBouncer = topology.Instances.FirstOrDefault(instance => instance.Name == PgBouncerBuilder.GetName(spec.Name));
         PgBouncerConsole = PgBouncer is null ? null : PgBouncerConsole.FromInstance(PgBouncer);
         PgBouncerConsole?.Topology = topology;
-        _droppedOptions = DroppedOptions.Watch(PgBouncer, spec.PgBouncerSettings);
         SuperuserClient = new SuperuserClient(Instance, Access);
         KeptConnections = new KeptConnections(SuperuserClient, MayKeepConnection);
         Instances = new PostgresInstances(this);
@@ -297,7 +295,6 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     /// <summary>Closes the connections of this object.</summary>
     internal async Task CloseConnectionsAsync()
     {
-        _droppedOptions?.Dispose();
         await KeptConnections.DisableAsync().ConfigureAwait(false);
         await Queue.DisposeAsync().ConfigureAwait(false);
         await SuperuserClient.DisposeAsync().ConfigureAwait(false);

@@ -1,6 +1,5 @@
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Existing;
-using Armadillo.Testing.Postgres.Roles;
 using Armadillo.Testing.Postgres.Wire;
 
 namespace Armadillo.Testing.Postgres.Specs;
@@ -38,7 +37,7 @@ internal static partial class PostgresTopologyBuilder
         {
             Migration.CreateReport(spec.Steps).Publish(server);
             await ((PostgresLease)server.Plan.Lease!).MigrateAsync(plan, server, token).ConfigureAwait(false);
-            await PolicyWarnings.WarnAsync(server, token).ConfigureAwait(false);
+            await spec.RoleCheck.ThrowIfUnknownAsync(server, token).ConfigureAwait(false);
         }
     }
 }

@@ -70,7 +70,7 @@ internal static partial class PostgresTopologyBuilder
         InstanceSpec primary, string name, int index, PostgresSpec spec, PostgresInstallation? installation, SystemUser? user)
     {
         // After a promotion and a restart, it is ready for all connections.
-        var hasStarted = Condition.LogLine("database system is ready to accept (read-only )?connections");
+        var readiness = WhenReady(spec, "database system is ready to accept (read-only )?connections");
         return primary with
         {
             Name = name,
@@ -104,7 +104,7 @@ internal static partial class PostgresTopologyBuilder
                 await SecretFile.WriteAsync(BaseBackup.GetPasswordFile(plan.Self.Directories), $"*:*:*:*:{password}\n", token)
                     .ConfigureAwait(false);
             },
-            Readiness = hasStarted.Then(installation is null ? _takesClients : Condition.Tcp()),
+            Readiness = readiness,
             IsImportantLogLine = line => primary.IsImportantLogLine(line)
                 && !_harmlessReplicaLogTexts.Any(text => line.Contains(text, StringComparison.Ordinal)),
             HarmlessLogTexts = [.. primary.HarmlessLogTexts, .. _harmlessReplicaLogTexts],

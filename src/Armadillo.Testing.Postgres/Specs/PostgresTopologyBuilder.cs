@@ -7,7 +7,6 @@ using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Pooling;
 using Armadillo.Testing.Postgres.Programs;
-using Armadillo.Testing.Postgres.Roles;
 using Armadillo.Testing.Postgres.Wire;
 
 namespace Armadillo.Testing.Postgres.Specs;
@@ -88,9 +87,14 @@ internal static partial class PostgresTopologyBuilder
             migrationInputs = [$"user {spec.Names.User}", .. migrationInputs];
         }
 
-        if (migrationInputs is not null && (spec.ApplicationUser is not null || !spec.InheritRoles))
+        if (migrationInputs is not null && (spec.SeparateUser is not null || !spec.InheritRoles))
         {
-            migrationInputs = [$"inherits no roles, application user {spec.ApplicationUser}", .. migrationInputs];
+            migrationInputs = [$"inherits no roles, application user {spec.SeparateUser}", .. migrationInputs];
+        }
+
+        if (migrationInputs is not null && spec.HasOrdinaryOwner)
+        {
+            migrationInputs = ["ordinary owner", .. migrationInputs];
         }
 
         var dumps = FindDumps(spec);
@@ -127,21 +131,19 @@ internal static partial class PostgresTopologyBuilder
 
             Migration.CreateReport(spec.Steps).Publish(instance);
             var plan = new MigrationPlan(
-                spec.Extensions, spec.Steps, dumps, spec.CreateDataSource, () => installation, spec.InheritRoles);
+                spec.Extensions, spec.Steps, dumps, spec.CreateDataSource, () => installation, spec.InheritRoles)
+            {
+                HasOrdinaryOwner = spec.HasOrdinaryOwner,
+            };
             await TemplateDatabase.CreateAsync(plan, data, instance, token).ConfigureAwait(false);
             await ApplyChoicesAsync(spec, PostgresAccess.FromInstance(instance), token).ConfigureAwait(false);
             await FinishMainDatabaseAsync(spec, instance, token).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Gives the main database what a copy of the template lacks, and warns of what will have no effect there.</summary>
+    /// <summary>Gives the main database what a copy of the template lacks, and refuses what would have no effect there.</summary>
     private static async Task FinishMainDatabaseAsync(PostgresSpec spec, Instance server, CancellationToken cancellationToken)
     {
-        if (spec.Settings.GetValueOrDefault("cron.database_name") == spec.Names.Template)
-        {
-            server.WarnOnce(NamedDatabases.CronRemedy);
-        }
-
         if (spec.Migrations.Count == 0)
         {
             return;
@@ -153,7 +155,7 @@ internal static partial class PostgresTopologyBuilder
         }
 
         await UncopiedObjects.NoteAsync(server, cancellationToken).ConfigureAwait(false);
-        await PolicyWarnings.WarnAsync(server, cancellationToken).ConfigureAwait(false);
+        await spec.RoleCheck.ThrowIfUnknownAsync(server, cancellationToken).ConfigureAwait(false);
     }
 
     private static List<Migration> FindDumps(PostgresSpec spec) =>
@@ -238,7 +240,7 @@ internal static partial class PostgresTopologyBuilder
             Container = spec.Image is null ? null : new ContainerSpec(spec.Image) { User = user?.ToContainerUser() },
             Arguments = plan => [.. leadingArguments, .. installation is null ? Array.Empty<string>() : ["-D", plan.Self.Directories.Data], "-c", $"config_file={GetConfigurationPath(plan)}"],
             WithheldVariables = ShellVariables.Names,
-            Access = plan => GetAccess(spec, plan.Self).Describe(plan.Self.Port, isPooled: false),
+            Access = plan => GetAccess(spec, plan.Self).Describe(plan.Self.Port, isPooled: false, spec.PgBouncer),
             Environment = plan => installation is null ? GetContainerEnvironment(spec, plan) : GetProcessEnvironment(),
             Prepare = async (plan, token) =>
             {
@@ -249,8 +251,7 @@ internal static partial class PostgresTopologyBuilder
                 await WriteFilesAsync(spec, plan, configuration, password, token).ConfigureAwait(false);
             },
 
-            Readiness = Condition.LogLine("database system is ready to accept connections")
-                .Then(spec.Image is null ? Condition.Tcp() : _takesClients),
+            Readiness = WhenReady(spec, "database system is ready to accept connections"),
             StartTimeout = spec.StartTimeout,
             IsImportantLogLine = line => (line.Contains(" FATAL: ", StringComparison.Ordinal) || line.Contains(" PANIC: ", StringComparison.Ordinal)) && !_harmlessLogTexts.Any(text => line.Contains(text, StringComparison.Ordinal)),
             HarmlessLogTexts = _harmlessLogTexts,
@@ -267,6 +268,12 @@ internal static partial class PostgresTopologyBuilder
             DropAdministratorRights = OperatingSystem.IsWindows(),
         };
     }
+
+    /// <summary>The log line is the faster sign, but the spec's settings may hide it.</summary>
+    private static Condition WhenReady(PostgresSpec spec, string logLine) =>
+        spec.Settings.Keys.Any(name => name is "logging_collector" or "log_destination" or "log_min_messages" or "lc_messages")
+            ? _takesClients
+            : Condition.LogLine(logLine).Then(spec.Image is null ? Condition.Tcp() : _takesClients);
 
     /// <summary>Without a locale, macOS looks one up in a second thread, and the server refuses to run with threads.</summary>
     private static IEnumerable<KeyValuePair<string, string>> GetProcessEnvironment() =>

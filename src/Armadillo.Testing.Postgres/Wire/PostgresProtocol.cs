@@ -37,7 +37,6 @@ public sealed class PostgresProtocol : ICancellingProtocol
             "3306" or "8123" or "8443" or "9000" => false,
             _ => keywords.ContainsKey("Host"),
         },
-        PoolerRole = "pgbouncer",
     };
 
     /// <inheritdoc/>

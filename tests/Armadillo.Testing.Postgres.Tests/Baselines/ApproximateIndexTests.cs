@@ -50,8 +50,7 @@ public sealed class ApproximateIndexTests
         }
 
         Assert.Single(states);
-        await tests.RunAsync(() => tests.Fixture.QueryAsync("TRUNCATE listed"));
-        await tests.RunAsync(() => Assert.Matches("rebuilt .* public.listed", SpecFixture.ReadWarnings(tests.Fixture.Topology)));
+        Assert.Matches("slow reset .*public.listed were rebuilt", await tests.RunAsync(() => tests.Fixture.QueryAsync("TRUNCATE listed")));
     }
 
     [Fact]
@@ -69,7 +68,6 @@ public sealed class ApproximateIndexTests
         await using var closesReader = reader!;
 
         Assert.Matches("slow reset .*open transaction .* public.empty", output);
-        Assert.Matches("public.large.*VacuumLargeIndexes", SpecFixture.ReadWarnings(tests.Fixture.Topology));
         await tests.RunAsync(async () => Assert.Equal("5", await SearchAsync(tests.Fixture, "empty")));
     }
 

@@ -38,7 +38,6 @@ public sealed class ApplicationUserTests : ServerTestBase
         Assert.Equal("Shop's app", await database.ExecuteScalarAsync<string>("SELECT session_user::text"));
         Assert.Equal(1, await database.ExecuteScalarAsync<long>(Count));
         Assert.Equal(3, await database.Owner.ExecuteScalarAsync<long>(Count));
-        Assert.DoesNotContain("row-level", SpecFixture.ReadWarnings(server.Topology), StringComparison.Ordinal);
         foreach (var forbidden in new[] { "DELETE FROM notes", "INSERT INTO notes VALUES ('b')", "CREATE TABLE t ()", "SET ROLE tester" })
         {
             var denial = await Assert.ThrowsAsync<PostgresException>(() => database.ExecuteAsync(forbidden));
@@ -115,47 +114,44 @@ public sealed class ApplicationUserTests : ServerTestBase
         Assert.Equal(1, runs);
     }
 
-    [Fact]
-    public async Task Default_privileges_of_a_role_that_does_not_migrate_are_named_unless_their_grants_exist()
+    [Theory]
+    [InlineData("""postgres GRANT DELETE ON TABLES TO "Shop's app" """, "role postgres do not apply to .* notes.*User = \"postgres\"")]
+    [InlineData("support REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC", @"role support do not apply to objects such as f\(\)")]
+    public async Task Default_privileges_of_a_role_that_does_not_migrate_fail_the_start(string privileges, string problem)
     {
-        await using var server = await StartAsync(CreateSpec("""
-            CREATE ROLE "Shop's app"; CREATE ROLE dumper; CREATE ROLE definer;
-            ALTER DEFAULT PRIVILEGES FOR ROLE postgres GRANT DELETE ON TABLES TO "Shop's app";
-            ALTER DEFAULT PRIVILEGES FOR ROLE dumper GRANT SELECT ON TABLES TO support;
-            ALTER DEFAULT PRIVILEGES FOR ROLE definer REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC;
-            CREATE FUNCTION f() RETURNS int RETURN 1;
-            CREATE FUNCTION g() RETURNS int RETURN 1; ALTER FUNCTION g OWNER TO postgres
-            """));
+        var spec = CreateSpec($"""
+            CREATE ROLE "Shop's app"; CREATE FUNCTION f() RETURNS int RETURN 1; ALTER DEFAULT PRIVILEGES FOR ROLE {privileges}
+            """);
 
-        var warnings = SpecFixture.ReadWarnings(server.Topology);
-
-        Assert.Matches("role postgres do not apply to objects such as notes.*User = \"postgres\"", warnings);
-        Assert.Contains("role definer do not apply to objects such as f()", warnings, StringComparison.Ordinal);
-        Assert.DoesNotContain("dumper", warnings, StringComparison.Ordinal);
+        Assert.Matches(problem, (await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(spec))).Message);
     }
 
     [Fact]
-    public async Task A_view_that_escapes_forced_policies_is_named_and_each_copy_has_the_owner_that_a_migration_has_chosen()
+    public async Task Forced_policies_hold_inside_views_and_each_copy_has_the_owner_that_a_migration_has_chosen()
     {
         await using var server = await StartAsync(CreateSpec("""
-            ALTER DATABASE :"DBNAME" OWNER TO "Shop's app";
+            CREATE ROLE "Shop's app"; ALTER DATABASE :"DBNAME" OWNER TO "Shop's app";
             CREATE VIEW everyone AS TABLE notes;
             CREATE VIEW everything AS TABLE notes; ALTER VIEW everything OWNER TO postgres;
-            CREATE VIEW mine WITH (security_invoker = on) AS TABLE notes
+            CREATE FUNCTION counted() RETURNS bigint SECURITY DEFINER RETURN (SELECT count(*) FROM notes);
+            GRANT SELECT ON everyone, everything TO PUBLIC;
+            CREATE ROLE dumper; ALTER DEFAULT PRIVILEGES FOR ROLE dumper GRANT SELECT ON TABLES TO support;
+            GRANT SELECT ON everyone TO support
             """));
 
-        Assert.Matches("no effect inside everyone, everything, because", SpecFixture.ReadWarnings(server.Topology));
+        const string Counts = "SELECT concat_ws(' ', counted(), (SELECT count(*) FROM everyone), (SELECT count(*) FROM everything))";
+        Assert.Equal("1 1 3", await QueryAsync(server.ConnectionString, Counts));
         await Assert.ThrowsAsync<NotSupportedException>(() => server.Instances.CreateAsync("blog"));
 
         const string Create = "CREATE TABLE created AS SELECT 1; TABLE created";
         await using var database = await server.CreateDatabaseAsync();
         Assert.Equal(1, await database.ExecuteScalarAsync<int>(Create));
         Assert.Equal(1, await QueryAsync(server.ConnectionString, Create));
+        Assert.Equal("1 1 3", await database.ExecuteScalarAsync<string>(Counts));
     }
 
     [Theory]
-    [InlineData("tester", null, "must differ")]
-    [InlineData("postgres", null, "must differ")]
+    [InlineData("postgres", null, "set User = \"postgres\" too")]
     [InlineData("pg_monitor", null, "choose another")]
     [InlineData("app", "Host=127.0.0.1", "share its roles")]
     public void A_role_that_cannot_work_is_refused(string role, string? existingServer, string reason)

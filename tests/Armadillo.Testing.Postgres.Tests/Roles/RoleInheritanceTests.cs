@@ -9,54 +9,47 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
 {
     private static readonly PostgresSpec _spec = new()
     {
+        ApplicationUser = "tester",
         Migrations =
         [
             SqlMigration.FromSql(Notes + """
                 CREATE ROLE migrator; CREATE TABLE ledger (); ALTER TABLE ledger OWNER TO migrator;
                 CREATE ROLE readers; GRANT SELECT ON ledger TO readers; GRANT readers TO CURRENT_USER;
                 CREATE TABLE owned (); ALTER TABLE owned ENABLE ROW LEVEL SECURITY; CREATE POLICY nothing ON owned USING (false);
-                CREATE TABLE forgotten (); CREATE POLICY nothing ON forgotten USING (false);
                 """),
         ],
     };
 
     [Fact]
-    public async Task With_the_setting_the_user_inherits_with_a_warning_and_the_cache_keeps_both_apart()
+    public async Task With_the_setting_the_user_inherits_and_the_cache_keeps_both_apart()
     {
-        var spec = await CreateCachedSpecAsync([.. _spec.Migrations]);
+        var spec = await CreateCachedSpecAsync([.. _spec.Migrations]) with { ApplicationUser = "tester" };
         await using (var server = await StartAsync(spec with { InheritRoles = true }))
         {
             Assert.Equal(3L, await QueryAsync(server.ConnectionString, $"DELETE FROM ledger; {Count}"));
-            Assert.Matches(
-                "of forgotten .*ENABLE.*\n.*inherits .* notes.*InheritRoles.*\n.*of owned .*ApplicationUser",
-                SpecFixture.ReadWarnings(server.Topology));
         }
 
         await AssertInheritsNothingAsync(spec);
     }
 
-    [Fact]
-    public async Task Tables_whose_deciding_policies_name_other_roles_are_named()
+    [Theory]
+    [InlineData("NO FORCE ROW LEVEL SECURITY; CREATE POLICY own ON t USING (false)", false)]
+    [InlineData("FORCE ROW LEVEL SECURITY; CREATE POLICY own ON t TO support USING (true)", false)]
+    [InlineData("FORCE ROW LEVEL SECURITY; CREATE POLICY own ON t TO support USING (true)", true)]
+    [InlineData("FORCE ROW LEVEL SECURITY; CREATE POLICY a ON t USING (true); CREATE POLICY b ON t AS RESTRICTIVE TO support", false)]
+    public async Task Policies_that_depend_on_the_role_fail_the_start_until_it_is_named(string policies, bool inherits)
     {
-        await using var server = await StartAsync(new PostgresSpec
-        {
-            Migrations =
-            [
-                SqlMigration.FromSql(Notes + """
-                    CREATE TABLE closed (); ALTER TABLE closed ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
-                    CREATE POLICY own ON closed TO support USING (true);
-                    CREATE TABLE wide (); ALTER TABLE wide ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
-                    CREATE POLICY everything ON wide USING (true); CREATE POLICY own ON wide AS RESTRICTIVE TO support USING (false);
-                    """),
-            ],
-        });
+        var sql = $"CREATE ROLE support; CREATE TABLE t (); ALTER TABLE t ENABLE ROW LEVEL SECURITY, {policies}";
+        var spec = new PostgresSpec { Migrations = [SqlMigration.FromSql(sql)], InheritRoles = inherits };
 
-        Assert.Matches("policies of closed, wide do not apply .* other roles.*ApplicationUser", SpecFixture.ReadWarnings(server.Topology));
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(spec));
+
+        Assert.Matches("policies of tables such as t .*ApplicationUser = \"tester\"", failure.Message);
     }
 
     [Fact]
     [Needs("newest-postgres")]
-    [MatrixOnly(nameof(With_the_setting_the_user_inherits_with_a_warning_and_the_cache_keeps_both_apart))]
+    [MatrixOnly(nameof(With_the_setting_the_user_inherits_and_the_cache_keeps_both_apart))]
     public Task The_newest_server_can_do_without_inheritance() =>
         AssertInheritsNothingAsync(_spec with { Executable = Prerequisites.NewestPostgresServer });
 
@@ -79,7 +72,6 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
         await database.ExecuteAsync("CREATE TABLE more (); TABLE ledger");
         Assert.Equal(1, await database.ExecuteScalarAsync<long>(Count));
         Assert.Equal(3, await database.ExecuteScalarAsync<long>($"SET ROLE support; {Count}"));
-        Assert.DoesNotContain("notes", SpecFixture.ReadWarnings(server.Topology), StringComparison.Ordinal);
         foreach (var (sql, role) in new[] { ("DELETE FROM ledger", "migrator"), ("INSERT INTO notes VALUES ('b')", "support") })
         {
             var denial = await Assert.ThrowsAsync<PostgresException>(() => database.ExecuteAsync(sql));

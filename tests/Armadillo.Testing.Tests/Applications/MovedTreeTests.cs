@@ -32,19 +32,21 @@ public sealed class MovedTreeTests : IDisposable
     }
 
     [Fact]
-    public async Task The_directories_of_static_files_follow_the_tree_and_a_missing_one_is_named()
+    public async Task The_directories_of_static_files_follow_the_tree_and_a_missing_one_fails_the_start()
     {
         var (moved, lost) = (Create("moved/Api/wwwroot/"), $"{_root}/packages/static/");
         var manifest = new { ContentRoots = new[] { $"{_root}/built/Api/wwwroot/", lost }, Root = "kept" };
         await File.WriteAllTextAsync($"{_root}/Api.staticwebassets.runtime.json", JsonSerializer.Serialize(manifest));
 
         var assets = StaticAssetsManifest.FindOutdated($"{_root}/Api.dll", Move($"moved/{Output}"))!;
+        var failure = await Assert.ThrowsAsync<DirectoryNotFoundException>(() => assets.WriteAsync(_root, CancellationToken.None));
+        Assert.Contains($"static files of {lost}.", failure.Message, StringComparison.Ordinal);
+
+        Directory.CreateDirectory(lost);
         await assets.WriteAsync(Create("instance"), CancellationToken.None);
 
         var written = JsonNode.Parse(await File.ReadAllTextAsync(StaticAssetsManifest.GetVariable($"{_root}/instance").Value))!;
         Assert.Equal((moved, "kept"), ($"{written["ContentRoots"]![0]}", $"{written["Root"]}"));
-        Assert.Empty(Directory.GetFiles($"{written["ContentRoots"]![1]}"));
-        Assert.Equal([lost], assets.MissingRoots);
     }
 
     [Fact]

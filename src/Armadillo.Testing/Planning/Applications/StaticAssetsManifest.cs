@@ -11,7 +11,7 @@ namespace Armadillo.Testing.Applications;
 internal sealed class StaticAssetsManifest
 {
     /// <summary>Sets <c>WebHostDefaults.StaticWebAssetsKey</c>.</summary>
-    private const string Variable = "ASPNETCORE_STATICWEBASSETS";
+    public const string Variable = "ASPNETCORE_STATICWEBASSETS";
 
     private const string RootsKey = "ContentRoots";
 
@@ -19,9 +19,6 @@ internal sealed class StaticAssetsManifest
     private readonly List<string> _roots;
 
     private StaticAssetsManifest(JsonNode content, List<string> roots) => (_content, _roots) = (content, roots);
-
-    /// <summary>The directories that exist neither at their recorded path nor in the moved tree.</summary>
-    public IEnumerable<string> MissingRoots => _roots.Where(root => !Directory.Exists(root));
 
     /// <returns>Null when the application has no such file, or when it needs no correction.</returns>
     public static StaticAssetsManifest? FindOutdated(string assemblyPath, BuiltTree tree)
@@ -39,14 +36,20 @@ internal sealed class StaticAssetsManifest
 
     public static KeyValuePair<string, string> GetVariable(string directory) => new(Variable, GetPath(directory));
 
-    /// <summary>Writes the copy, with an empty directory in place of each missing one.</summary>
+    /// <summary>Writes the copy.</summary>
     /// <param name="directory">That of the instance.</param>
     /// <param name="cancellationToken">Cancels the write.</param>
+    /// <exception cref="DirectoryNotFoundException">A directory exists neither at its recorded path nor in the moved tree.</exception>
     public Task WriteAsync(string directory, CancellationToken cancellationToken)
     {
-        var empty = Directory.CreateDirectory(Path.Combine(directory, "no-static-files")).FullName + Path.DirectorySeparatorChar;
+        if (_roots.FindAll(root => !Directory.Exists(root)) is [_, ..] missing)
+        {
+            throw new DirectoryNotFoundException($"The application would run without the static files of {string.Join(", ", missing)}. "
+                + $"Copy them with the build. To use only wwwroot, write Environment = {{ [\"{Variable}\"] = \"none\" }} in its spec.");
+        }
+
         var content = _content.DeepClone();
-        content[RootsKey] = new JsonArray([.. _roots.Select(root => (JsonNode)(Directory.Exists(root) ? root : empty))]);
+        content[RootsKey] = new JsonArray([.. _roots.Select(root => (JsonNode)root)]);
         return File.WriteAllTextAsync(GetPath(directory), content.ToJsonString(), cancellationToken);
     }
 

@@ -92,6 +92,8 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 IsInContainer = instance.Container is not null,
                 IsInSharedNetwork = SharedNetwork.Contains(instance.Container, hasHostNetwork),
                 HasDirectPeers = SharedNetwork.HasPeers(spec, instance, hasHostNetwork),
+                PoolerOf = instance.PoolerOf,
+                RunsToCompletion = instance.RunsToCompletion,
                 FixedPorts = [.. instance.Ports.Select(port => port.Number).OfType<int>()],
                 IsInOwnNetwork = IsInOwnNetwork(instance, hasHostNetwork),
                 MayBeExposed = !Listeners.IsLoopback(instance.ListenAddress ?? spec.ListenAddress),

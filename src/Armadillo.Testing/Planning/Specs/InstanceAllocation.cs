@@ -83,6 +83,12 @@ public sealed record InstanceAllocation
     /// <summary>The scheme that its spec names.</summary>
     internal string? Scheme { get; init; }
 
+    /// <inheritdoc cref="InstanceSpec.PoolerOf"/>
+    internal string? PoolerOf { get; init; }
+
+    /// <inheritdoc cref="InstanceSpec.RunsToCompletion"/>
+    internal bool RunsToCompletion { get; init; }
+
     /// <summary>Whether it runs in a container.</summary>
     internal bool IsInContainer { get; init; }
 

@@ -59,6 +59,12 @@ public sealed record InstanceSpec
     /// </summary>
     public Func<PlanContext, IEnumerable<KeyValuePair<string, string>>> Access { get; init; } = static _ => [];
 
+    /// <summary>
+    /// The name of the instance whose connections this one pools. Applications that ask for the address, <c>url</c> or
+    /// <c>connectionString</c> of that instance get those of this one. Default: none.
+    /// </summary>
+    public string? PoolerOf { get; init; }
+
     /// <summary>The values of other instances that its arguments, variables and files contain. It starts after these instances.</summary>
     /// <remarks>An address that is part of a circle imposes no order.</remarks>
     internal IReadOnlyList<ServerReference> References { get; init; } = [];

@@ -17,6 +17,7 @@ internal static class ReferenceGraph
 
         ThrowIfAny(spec, spec.Instances.SelectMany(instance => FindUnknownServers(spec, instance)));
         spec = Change(spec, instance => instance with { References = [.. FindServers(spec, instance).Distinct()] });
+        spec = Change(spec, instance => instance with { References = [.. instance.References.Union(FindPoolers(spec, instance))] });
 
         var reachable = FindReachable(Change(spec, instance => DependOn(spec, instance, instance.References)));
         var ordered = Change(spec, instance => DependOn(spec, instance, instance.References.Where(r => ImposesOrder(instance, r))) with
@@ -84,6 +85,13 @@ internal static class ReferenceGraph
         from server in spec.Instances
         where server.Name != instance.Name && (server.Name == name || server.Role == role)
         select new ServerReference(server.Name, reference.Value);
+
+    private static IEnumerable<ServerReference> FindPoolers(TopologySpec spec, InstanceSpec instance) =>
+        from reference in instance.References
+        where reference.IsPooled && !instance.RunsToCompletion
+        from pooler in spec.Instances
+        where pooler.PoolerOf == reference.Server && pooler.Name != instance.Name
+        select reference with { Server = pooler.Name };
 
     private static InstanceSpec DependOn(TopologySpec spec, InstanceSpec instance, IEnumerable<ServerReference> references)
     {

@@ -15,6 +15,9 @@ internal sealed partial record ServerReference(string Server, string Value)
     /// <summary>Whether the value is known before the server is planned.</summary>
     public bool IsAddress => ServerAddresses.IsAddress(Value);
 
+    /// <summary>Whether the value leads to the server's pooler, if it has one.</summary>
+    public bool IsPooled => IsAddress || Value.Equals("connectionString", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Whether it means the server in whose spec it is, unless a server has this name.</summary>
     public bool IsToSelf => !IsToRole && Server.Equals(Self, StringComparison.OrdinalIgnoreCase) && (IsAddress || IsCertain);
 
@@ -54,13 +57,19 @@ internal sealed partial record ServerReference(string Server, string Value)
         var name = FindServer(names);
         if ((instances.FirstOrDefault(instance => instance.Name == name) ?? (IsToSelf ? self : null)) is { } server)
         {
-            return Resolve(server);
+            // A job, such as a migration, connects directly.
+            return self.RunsToCompletion ? Resolve(server) : ResolveForApplication(server, instances);
         }
 
         return IsMistake(names)
             ? throw new SpecException(ToString(), [$"No server is named '{Server}'. There are: {string.Join(", ", names)}."])
             : ToString();
     }
+
+    /// <summary>Returns the value of a server, or of the pooler in front of it.</summary>
+    /// <inheritdoc cref="Resolve(InstanceAllocation)"/>
+    public string ResolveForApplication(InstanceAllocation server, IReadOnlyList<InstanceAllocation> instances) =>
+        Resolve(instances.FirstOrDefault(other => IsPooled && other.PoolerOf == server.Name) ?? server);
 
     /// <summary>Returns the value of a server.</summary>
     /// <exception cref="SpecException">The server does not offer such a value.</exception>

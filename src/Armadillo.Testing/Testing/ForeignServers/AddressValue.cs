@@ -12,6 +12,7 @@ internal sealed partial class AddressValue
         ["Host", "Server", "Data Source", "DataSource", "Address", "HostName", "Addr", "Network Address"];
 
     private readonly Dictionary<string, string> _keywords = new(StringComparer.OrdinalIgnoreCase);
+    private readonly string? _path;
 
     public AddressValue(string text)
     {
@@ -24,6 +25,7 @@ internal sealed partial class AddressValue
         if (Url().Match(text) is { Success: true } url)
         {
             Scheme = url.Groups["scheme"].Value;
+            _path = text[url.Length..].Split('?')[0];
             AddHosts(url.Groups["hosts"].Value, port: null);
         }
         else if (text.Split(',')[0].Contains('=', StringComparison.Ordinal))
@@ -44,6 +46,12 @@ internal sealed partial class AddressValue
 
     /// <summary>Whether the value has keywords, unlike a plain host name.</summary>
     public bool HasKeywords => _keywords.Count > 0;
+
+    private string? Database => _path?.TrimStart('/') ?? _keywords.GetValueOrDefault("Database");
+
+    /// <summary>Returns whether both values lead to the same database of the same server.</summary>
+    public bool HasSameTarget(AddressValue other) =>
+        Addresses.Count > 0 && Addresses.SequenceEqual(other.Addresses) && Database == other.Database;
 
     /// <summary>Returns whether the scheme, the keywords or the port show that the value leads to a product.</summary>
     public bool BelongsTo(ServerAddressing product) => product.Schemes.Contains(Scheme, StringComparer.OrdinalIgnoreCase)

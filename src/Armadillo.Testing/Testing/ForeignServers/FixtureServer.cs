@@ -35,17 +35,8 @@ internal sealed class FixtureServer
         || _instances.Exists(instance => _topology.Parts.AnyLinks?.WasUsed(instance.Name) ?? true)
         || IsReachedDirectly;
 
-    /// <summary>The name of its connection pooler; null for none.</summary>
-    public string? PoolerName => Pooler?.Name;
-
-    /// <summary>Whether any client has used a link to the pooler. Also true if nothing is known.</summary>
-    public bool MayHaveUsedPooler => Pooler is not { Plan.Allocation.HasClientLink: true } pooler
-        || (_topology.Parts.AnyLinks?.WasUsed(pooler.Name) ?? true) || _topology.Parts.IsReachedDirectly(pooler);
-
     public bool WasUsedByInstances =>
         _instances.Exists(instance => _topology.Parts.Links?.WasUsedByInstances(instance.Name) is true) || IsReachedDirectly;
-
-    private Instance? Pooler => Product?.PoolerRole is { } role ? _instances.Find(instance => instance.Plan.Spec.Role == role) : null;
 
     private bool IsReachedDirectly => _isReachedDirectly ??= _instances.Exists(_topology.Parts.IsReachedDirectly);
 
@@ -73,9 +64,6 @@ internal sealed class FixtureServer
         return (endpoint is not null && new HostAndPort(endpoint.IdnHost, endpoint.Port).LeadsTo(address, defaultPort: null))
             || address.Host.StartsWith(instance.Directories.Root, StringComparison.Ordinal);
     }
-
-    /// <summary>Returns whether the server has a pooler, and an address leads to the server that it stands in front of.</summary>
-    public bool IsBehindPoolerAt(HostAndPort address) => Pooler is not null && IsAt(_topology[Name], address);
 
     public bool IsAt(HostAndPort address) => _instances.Exists(instance => IsAt(instance, address));
 

@@ -112,10 +112,6 @@ internal sealed class ForeignServerRules(
             : null;
     }
 
-    /// <summary>Returns a key that leads to an address and that the application has read, preferably the usual one; else null.</summary>
-    public string? FindReadKey(HostAndPort address, FixtureServer server) => FindValues(ListValues(), address)
-        .Where(value => _readKeys.ContainsKey(value.Key) && value.PortKey is null).MaxBy(value => NamesServer(value, server))?.Key;
-
     private static bool IsAllowed(ConfiguredValue value) => value.Origin is ValueOrigin.Allowed or ValueOrigin.AllowedAddress;
 
     private static Topology? FindTopology(HostAndPort address) => address.IsLoopback ? TopologyPorts.Find(address.Port!.Value) : null;

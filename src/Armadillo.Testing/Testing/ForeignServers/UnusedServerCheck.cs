@@ -27,25 +27,12 @@ internal sealed class UnusedServerCheck(Type application, string fixtureName, Li
     public void NoteServicesUsed() => _areServicesUsed = true;
 
     /// <summary>Counts a connection that the application has opened.</summary>
-    /// <param name="connection">The connection.</param>
-    /// <param name="rules">Knows the key of the configuration from which the application has read the address.</param>
-    public void NoteConnection(ObservedConnection connection, ForeignServerRules rules)
-    {
+    public void NoteConnection(ObservedConnection connection) =>
         servers.FindAll(server => server.IsAt(connection.Address)).ForEach(NoteUsed);
-        foreach (var server in servers.Where(server => server.IsBehindPoolerAt(connection.Address)))
-        {
-            uses?.NoteDirectUse(application, server, fixtureName, rules.FindReadKey(connection.Address, server));
-        }
-    }
 
     /// <summary>Counts the connections that a link has seen, for which the execution context cannot show the caller.</summary>
     public void NoteUsedLinks()
     {
-        foreach (var server in servers.Where(server => server is { PoolerName: not null, MayHaveUsedPooler: true }))
-        {
-            uses?.NotePoolerUsed(application, server.Name);
-        }
-
         foreach (var server in servers.Where(server => uses?.WasUsed(application, server.Name) is false))
         {
             // Nothing shows whether a test has taken the services of a copy.

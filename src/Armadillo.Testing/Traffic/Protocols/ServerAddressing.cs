@@ -22,7 +22,4 @@ public sealed class ServerAddressing
     /// Gets the keywords of a connection string, whose case is ignored, and returns whether they identify the product. Default: never.
     /// </summary>
     public Func<IReadOnlyDictionary<string, string>, bool> IsConnectionString { get; init; } = static _ => false;
-
-    /// <summary>The role of the product's connection pooler, so that a run can say if nothing has used it. Default: none.</summary>
-    public string? PoolerRole { get; init; }
 }

@@ -30,6 +30,7 @@ public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
     {
         var subfolder = Directory.CreateDirectory(Path.Combine(_directory, "rows")).FullName;
         File.WriteAllText(Path.Combine(_directory, "V1__a.sql"), "SELECT 1;");
+        File.WriteAllText(Path.Combine(_directory, "flyway.conf"), "");
         File.WriteAllText(Path.Combine(subfolder, "V2__b.sql"), "SELECT 2;");
 
         var spec = new MariaDbSpec { Migrations = [.. SqlMigration.FromDirectory(_directory), .. SqlMigration.FromDirectory(subfolder)] };

@@ -28,7 +28,7 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
     public static MigrationScript FromFile(string path)
     {
         var file = ScriptEncoding.ReadFile(path);
-        var upPart = ScriptEncoding.NameFile(path, () => MigrationFiles.RemoveDownPartOrThrow(file.Text, SqlDialect.Backticks));
+        var upPart = ScriptEncoding.NameFile(path, () => MigrationFiles.RemoveDownPart(file.Text, SqlDialect.Backticks));
         return new(path, Encoding.Latin1.GetBytes(upPart), file, Path.GetDirectoryName(path)!);
     }
 

@@ -26,39 +26,15 @@ internal static partial class ScriptRun
                 $"Migration '{migration}' leaves a transaction open at \\connect, so its changes would be rolled back. COMMIT before it.");
         }
 
-        var sequences = await PrepareRetryAsync(migration, script, database, cancellationToken).ConfigureAwait(false);
-        var cause = await RunPsqlAsync(migration, script, programs, database, server, cancellationToken).ConfigureAwait(false);
-        if (cause is not null && sequences is not null && TransactionError().Match(cause) is { Success: true } error
-            && await sequences.TryRestoreAsync(database, cancellationToken).ConfigureAwait(false))
+        if (await RunPsqlAsync(migration, script, programs, database, server, cancellationToken).ConfigureAwait(false) is not { } cause)
         {
-            migration.FolderMigration!.Warn(
-                server,
-                $"runs without a transaction, because it fails in one ({error.Value}). SET LOCAL and SET CONSTRAINTS then have no effect. "
-                + "To keep the transaction, name the tool with SqlMigration.FromTool.");
-            script = script.WithoutTransaction();
-            cause = await RunPsqlAsync(migration, script, programs, database, server, cancellationToken).ConfigureAwait(false);
+            return;
         }
 
-        if (cause is not null)
-        {
-            throw new MigrationException($"Migration '{migration}' failed: {cause}{FindHint(cause)}{NamedDatabases.FindHint(cause)}");
-        }
-    }
-
-    /// <summary>Only the server can tell whether a script runs in the transaction that was assumed for it.</summary>
-    /// <returns>What to restore before a second run without the transaction; null when there must be none.</returns>
-    private static async Task<SequenceSnapshot?> PrepareRetryAsync(
-        Migration migration, PsqlScript script, PostgresDatabase database, CancellationToken cancellationToken)
-    {
-        var isAssumed = script.HasOneTransaction && migration.FolderMigration is { IsToolNamed: false };
-        if (!isAssumed || TransactionNeeds.ChoosesSchemaLocally(script.Text))
-        {
-            return null;
-        }
-
-        return TransactionNeeds.MayAdvanceSequences(script.Text)
-            ? await SequenceSnapshot.TryCaptureAsync(database, cancellationToken).ConfigureAwait(false)
-            : SequenceSnapshot.Empty;
+        var hint = script.HasOneTransaction && TransactionError().IsMatch(cause)
+            ? $" The file ran in a transaction. {migration.FolderMigration?.DescribeRunWithoutTransaction()}"
+            : FindHint(cause);
+        throw new MigrationException($"Migration '{migration}' failed: {cause}{hint}{NamedDatabases.FindHint(cause)}");
     }
 
     /// <returns>The error of psql; null after a success.</returns>

@@ -101,7 +101,7 @@ internal sealed class Migration
         var file = _path is null
             ? ScriptFile.FromBytes(Encoding.UTF8.GetBytes(Content + "\n"))
             : ScriptFile.Read(_path, SqlDialect.DollarQuotes);
-        var upPart = MigrationFiles.RemoveDownPartOrThrow(file.Text, SqlDialect.DollarQuotes);
+        var upPart = MigrationFiles.RemoveDownPart(file.Text, SqlDialect.DollarQuotes);
         return new PsqlScript(file, file.Text, [new ScriptPart(upPart, ScriptTransaction.None)]);
     }
 

@@ -70,8 +70,6 @@ internal sealed partial class PsqlScript
     /// <summary>What stands for it in a cache key.</summary>
     public string Key => KeyPart.Hash([new KeyPart("", WriteAsUtf8), .. GetArguments("")]);
 
-    public PsqlScript WithoutTransaction() => new(_file, _original, [new ScriptPart(Text, ScriptTransaction.None)]);
-
     /// <summary>Writes a copy that runs in the directory of the original, where \ir would not look.</summary>
     public void WriteCopy(string path)
     {

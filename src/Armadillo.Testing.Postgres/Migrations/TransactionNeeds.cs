@@ -77,12 +77,6 @@ internal static partial class TransactionNeeds
         return false;
     }
 
-    /// <summary>Whether a script may advance a sequence, which a rollback does not undo.</summary>
-    public static bool MayAdvanceSequences(string sql) => ReadStatements(sql).Any(SequenceUse().IsMatch);
-
-    /// <summary>Whether a script would create its tables in another schema without a transaction.</summary>
-    public static bool ChoosesSchemaLocally(string sql) => ReadStatements(sql).Any(LocalSchemaChoice().IsMatch);
-
     /// <summary>Returns the statements and the commands of psql, without comments and strings. The body of a DO block stays.</summary>
     private static IEnumerable<string> ReadStatements(string sql)
     {
@@ -169,10 +163,4 @@ internal static partial class TransactionNeeds
         """,
         Options | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex RefusesTransaction();
-
-    [GeneratedRegex(@"^(\\|(INSERT|UPDATE|DELETE|MERGE|COPY|SELECT|WITH|CALL|DO|EXECUTE)\b)|\bnextval\b", Options)]
-    private static partial Regex SequenceUse();
-
-    [GeneratedRegex(@"^SET\s+LOCAL\s+search_path\b(?!\s*(=|TO)[\s,]*public\b)", Options)]
-    private static partial Regex LocalSchemaChoice();
 }

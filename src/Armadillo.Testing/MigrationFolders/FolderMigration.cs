@@ -3,7 +3,6 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.MigrationFolders.Reading;
 using Armadillo.Testing.MigrationFolders.Scripts;
 using Armadillo.Testing.MigrationFolders.Tools;
-using Armadillo.Testing.Native;
 using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.MigrationFolders;
@@ -25,9 +24,6 @@ public sealed class FolderMigration
 
     /// <summary>The full path of the file.</summary>
     public string FilePath => _path;
-
-    /// <summary>Whether the user has named the tool. Otherwise, the transactions of its parts are an assumption.</summary>
-    public bool IsToolNamed => _settings.IsToolNamed;
 
     [field: FingerprintIgnore]
     internal string RelativePath { get; }
@@ -66,15 +62,10 @@ public sealed class FolderMigration
         return (file, ApplyRules(file.Text, dialect));
     }
 
-    /// <summary>Writes a warning about how the file runs to the event log and to the console.</summary>
-    /// <param name="server">The server that gets the migration.</param>
-    /// <param name="text">The rest of a sentence that begins with the name of the file.</param>
-    public void Warn(Instance server, string text)
-    {
-        ArgumentNullException.ThrowIfNull(server);
-        server.Parts.Note($"Warning: {RelativePath} {text}");
-        ConsoleLine.WriteAlways($"[{server.Name}] warning: in '{Folder.Call.Path}', {RelativePath} {text}");
-    }
+    /// <summary>Returns a sentence with the C# that runs the file without a transaction, for a file that has failed in one.</summary>
+    public string DescribeRunWithoutTransaction() => OtherReadings.FindSameOrder(Folder, MigrationTool.ImageEntryPoint) is { } line
+        ? $"If its tool begins no transactions, write {line}."
+        : $"If its tool runs it without a transaction, append {FolderCall.AsPlainFile(RelativePath)} to the call that reads the folder.";
 
     private List<ScriptPart> ApplyRules(string original, SqlDialect? dialect)
     {
@@ -82,12 +73,20 @@ public sealed class FolderMigration
         var rules = KnownTools.Get(_settings.Tool);
 
         // A folder may borrow the names of one tool and the markers of another.
-        if (!rules.HasSections && !_settings.IsToolNamed)
+        var mayBorrowMarkers = !rules.HasSections && !_settings.IsToolNamed;
+        if (mayBorrowMarkers || rules.Tool == MigrationTool.Numbered)
         {
-            text = DownSections.RemoveAny(text);
+            text = DownSections.RemoveAny(text, DescribeRunWithoutSections);
         }
 
         var parts = rules.Read(new ScriptSource(text, _settings, Folder.Call));
         return [.. parts.Select(part => part with { Text = QuotedMarkers.Restore(part.Text, original) })];
+    }
+
+    private string DescribeRunWithoutSections()
+    {
+        var tool = _settings.Tool == MigrationTool.Numbered ? MigrationTool.ImageEntryPoint : _settings.Tool;
+        var line = OtherReadings.FindSameOrder(Folder, tool, MigrationTool.DbUpWithSubfolders);
+        return line is null ? "" : $" To run the whole file, write {line}.";
     }
 }

@@ -27,28 +27,24 @@ internal static class FolderReader
             folder.Problems.Add($"There are values for placeholders, but MigrationTool.{rules.Tool} has no placeholders.");
         }
 
-        folder.IsToolProven = rules.IsProven(folder);
-        rules.Select(folder);
-        new ExtraScripts(folder, rules).Review();
-        FallbackOrder.Apply(folder, rules);
-        new StrayScripts(folder, rules).Settle();
+        Select(folder, rules);
+        if (tool is null && rules.Tool == MigrationTool.Numbered)
+        {
+            DbUpRules.RefuseVariables(folder);
+        }
+
+        if (folder.Doubts.Count > 0)
+        {
+            folder.Problems.Add(OtherReadings.DescribeDoubts(folder, rules));
+        }
+
         if (folder.Problems.Count > 0)
         {
             throw new SpecException($"The migration folder '{directory}'", [.. folder.Problems.Distinct()]);
         }
 
-        var isToolUnknown = tool is null && rules.Tool == MigrationTool.Numbered;
-        if (isToolUnknown)
-        {
-            DbUpRules.WarnAboutVariables(folder);
-        }
-
-        var values = placeholders ?? new Dictionary<string, string>();
-        var steps = folder.Steps.ConvertAll(step => Complete(folder, step, isToolUnknown, values));
-        WarnAboutDownLines(folder, steps);
-        var summary = new FolderSummary(
-            directory, folder.Call, rules.Name, [.. steps.Select(step => step.File.RelativePath).Distinct()], folder.Skipped,
-            [.. folder.Warnings.Distinct()], folder.WarnedFiles);
+        var steps = folder.Steps.ConvertAll(step => Complete(folder, step, placeholders ?? new Dictionary<string, string>()));
+        var summary = new FolderSummary(directory, folder.Call, rules.Name, folder.IsToolNamed, folder.Order, folder.Skipped);
         if (steps.Count == 0)
         {
             string[] sentences =
@@ -63,41 +59,58 @@ internal static class FolderReader
         return steps.ConvertAll(step => new FolderMigration(step.File.FullPath, step.File.RelativePath, step.Settings, summary));
     }
 
-    private static void WarnAboutDownLines(FolderListing folder, List<FolderStep> steps)
+    /// <summary>Settles each file of a folder: it runs, is skipped, is refused or is in doubt.</summary>
+    public static void Select(FolderListing folder, ToolRules rules)
     {
-        var places = new List<string>();
-        var comments = new List<string>();
-        foreach (var (file, settings) in steps.DistinctBy(step => step.File))
+        folder.IsToolProven = rules.IsProven(folder);
+        rules.Select(folder);
+        if (folder.IsToolGuessed)
         {
-            if (settings.Tool == MigrationTool.Numbered || (!folder.IsToolNamed && !KnownTools.Get(settings.Tool).HasSections))
-            {
-                var lines = new List<(int Number, bool IsMarker)>();
-                DownSections.RemoveAny(file.Text, refusesDoubt: false, lines);
-                lines.ForEach(line => (line.IsMarker ? places : comments).Add($"{file} (line {line.Number})"));
-            }
+            DoubtExtraFiles(folder);
         }
 
-        if (comments.Count > 0)
+        new UnsettledFiles(folder, rules).Settle();
+        foreach (var step in folder.Steps)
         {
-            folder.Warnings.Add(
-                $"what follows '-- Down migration' runs in {MigrationNames.Join(comments)}. To skip it, write the lines "
-                + "'-- Up Migration' and '-- Down Migration' without further words. For a comment, begin it with other words.");
-        }
-
-        if (places.Count > 0)
-        {
-            folder.Warnings.Add(
-                $"what follows '-- Down migration' does not run in {MigrationNames.Join(places)}. To confirm that, write the lines "
-                + "'-- Up Migration' and '-- Down Migration' without further words. For a comment, begin it with other words.");
+            GetRules(step).Check(folder, step.File);
         }
     }
 
-    /// <summary>Adds what depends on the content of a file: whose markers it has, and the values of its placeholders.</summary>
-    private static FolderStep Complete(
-        FolderListing folder, FolderStep step, bool isToolUnknown, IReadOnlyDictionary<string, string> placeholders)
+    /// <summary>Of the tools that share a layout, only some read compressed files, and those below the level of the migrations.</summary>
+    private static void DoubtExtraFiles(FolderListing folder)
     {
-        var tool = step.Settings.Tool;
-        var rules = tool == MigrationTool.Numbered ? KnownTools.RecognizeScript(step.File.Text) : KnownTools.Get(tool);
+        var files = folder.Steps.ConvertAll(step => step.File);
+        var migrations = files.FindAll(file => file.IsSql && FlywayFile.Parse(file)?.Prefix != "R");
+        if (migrations.Count == 0)
+        {
+            return;
+        }
+
+        // A layout that begins deeper than in direct subfolders is meant to be read in full.
+        var depth = migrations.Min(file => file.Depth);
+        if (depth > 1 || files.Exists(file => file.Depth < depth))
+        {
+            return;
+        }
+
+        // A dump may have a date beside migrations that count from 001.
+        var numberLengths = migrations.Select(GetNumberLength).Where(length => length > 0).ToHashSet();
+        folder.Doubt(files.Where(file => file.Depth > depth), "deeper than the other migrations, so only some tools run it");
+        folder.Doubt(
+            files.Where(file => file.IsCompressedSql && !numberLengths.Contains(GetNumberLength(file))),
+            "compressed and not numbered like the others, so it may be a backup");
+
+        static int GetNumberLength(FolderFile file) => MigrationNames.GetDigits(file.Name).Length;
+    }
+
+    /// <summary>Among numbered files, each is read by the tool whose markers it has.</summary>
+    private static ToolRules GetRules(FolderStep step) =>
+        step.Settings.Tool == MigrationTool.Numbered ? KnownTools.RecognizeScript(step.File.Text) : KnownTools.Get(step.Settings.Tool);
+
+    /// <summary>Adds what depends on the content of a file: whose markers it has, and the values of its placeholders.</summary>
+    private static FolderStep Complete(FolderListing folder, FolderStep step, IReadOnlyDictionary<string, string> placeholders)
+    {
+        var rules = GetRules(step);
         var comparer = rules.IgnoresPlaceholderCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
         var values = new Dictionary<string, string>(comparer);
         foreach (var (name, value) in placeholders.Concat(step.Settings.Values).Concat(rules.FindOwnValues(step.File)))
@@ -105,15 +118,7 @@ internal static class FolderReader
             values.TryAdd(name, value ?? throw new ArgumentException($"The value of '{name}' is null.", nameof(placeholders)));
         }
 
-        folder.Warnings.AddRange(rules.FindWarnings(step.File, values));
-        var settings = step.Settings with
-        {
-            Tool = rules.Tool,
-            IsToolNamed = folder.IsToolNamed,
-            HasDbUpName = isToolUnknown && DbUpRules.IsTypicalName(step.File.Name),
-            Values = values,
-        };
-        return step with { Settings = settings };
+        return step with { Settings = step.Settings with { Tool = rules.Tool, IsToolNamed = folder.IsToolNamed, Values = values } };
     }
 }
 
@@ -121,15 +126,13 @@ internal static class FolderReader
 /// <param name="Directory">Its full path.</param>
 /// <param name="Call">The path that the user gave.</param>
 /// <param name="ToolName">Whose rules were followed.</param>
+/// <param name="IsToolNamed">Whether the user has named that tool.</param>
 /// <param name="Selected">The relative paths of the files that are to run.</param>
 /// <param name="Skipped">All other files.</param>
-/// <param name="Warnings">What the user may not expect.</param>
-/// <param name="WarnedFiles">The files of each warning which says that they run.</param>
 internal sealed record FolderSummary(
     string Directory,
     FolderCall Call,
     string ToolName,
+    bool IsToolNamed,
     IReadOnlyList<string> Selected,
-    IReadOnlyList<SkippedFile> Skipped,
-    IReadOnlyList<string> Warnings,
-    IReadOnlyDictionary<string, List<string>> WarnedFiles);
+    IReadOnlyList<SkippedFile> Skipped);

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Armadillo.Testing.MigrationFolders.Reading;
-using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.MigrationFolders;
 
@@ -12,11 +11,9 @@ public sealed class MigrationReport(IEnumerable<FolderMigration> migrations)
     /// <summary>The length of a list in a message. The event log and the failure bundle have all names.</summary>
     internal const int MaxNames = 20;
 
-    private const int MaxWarnings = 10;
-
     private readonly List<FolderMigration> _migrations = [.. migrations];
 
-    /// <summary>Writes the report to the event log, and its warnings to the console. Call it at each start, even from a cache.</summary>
+    /// <summary>Writes the report to the event log. Call it at each start, even from a cache.</summary>
     /// <param name="server">The server that gets the migrations.</param>
     public void Publish(Instance server)
     {
@@ -24,18 +21,6 @@ public sealed class MigrationReport(IEnumerable<FolderMigration> migrations)
         foreach (var line in Describe())
         {
             server.Parts.Note(line);
-        }
-
-        // Runners hide the progress by default, and a start belongs to no test.
-        var warnings = FindWarnings();
-        foreach (var warning in warnings.Take(MaxWarnings))
-        {
-            ConsoleLine.WriteAlways($"[{server.Name}] warning: {warning}");
-        }
-
-        if (warnings.Count > MaxWarnings)
-        {
-            ConsoleLine.WriteAlways($"[{server.Name}] warning: the event log has {warnings.Count - MaxWarnings} more warnings.");
         }
     }
 
@@ -51,23 +36,7 @@ public sealed class MigrationReport(IEnumerable<FolderMigration> migrations)
         .GroupBy(file => file.Reason, file => file.RelativePath).Take(maxNames)
         .Select(group => $"Skipped ({group.Key}): {Join([.. group], 0, maxNames)}.");
 
-    /// <summary>A warning about a file that the user has taken out of the list is void.</summary>
-    internal List<string> FindWarnings() =>
-        [.. GroupByFolder().SelectMany(steps => FindWarnings([.. steps]).Select(warning => $"in '{steps.Key.Call.Path}', {warning}"))];
-
     private IEnumerable<IGrouping<FolderSummary, FolderMigration>> GroupByFolder() => _migrations.GroupBy(step => step.Folder);
-
-    private static IEnumerable<string> FindWarnings(List<FolderMigration> steps)
-    {
-        var folder = steps[0].Folder;
-        var removed = FindRemoved(steps).ToHashSet(StringComparer.Ordinal);
-        return folder.Warnings.Where(warning => folder.WarnedFiles.TryGetValue(warning, out var files)
-            ? !removed.IsSupersetOf(files)
-            : !removed.Any(path => warning.StartsWith($"{path} ", StringComparison.Ordinal)));
-    }
-
-    private static IEnumerable<string> FindRemoved(List<FolderMigration> steps) =>
-        steps[0].Folder.Selected.Except(steps.Select(step => step.RelativePath), StringComparer.Ordinal);
 
     /// <param name="steps">The steps from one folder.</param>
     /// <param name="failed">The step around which the lists are shortened; null for complete lists.</param>
@@ -76,14 +45,20 @@ public sealed class MigrationReport(IEnumerable<FolderMigration> migrations)
         var folder = steps[0].Folder;
         var maxNames = failed is null ? int.MaxValue : MaxNames;
         var first = failed is null ? 0 : Math.Max(0, steps.IndexOf(failed) + 2 - MaxNames);
-        var removed = FindRemoved(steps).Select(path => new SkippedFile(path, "taken out of the list by the caller"));
-        return
+        var removed = folder.Selected.Except(steps.Select(step => step.RelativePath), StringComparer.Ordinal)
+            .Select(path => new SkippedFile(path, "taken out of the list by the caller"));
+        List<string> lines =
         [
             $"The folder '{folder.Directory}' was read by the rules of {folder.ToolName}.",
             $"Order: {Join(steps.ConvertAll(step => step.RelativePath), first, maxNames)}.",
             .. DescribeSkipped(folder.Skipped.Concat(removed), maxNames),
-            .. FindWarnings(steps).Take(maxNames).Select(warning => $"Warning: {warning}"),
         ];
+        if (failed?.Folder == folder && !folder.IsToolNamed && OtherReadings.FindOrderByNumber(folder) is { } line)
+        {
+            lines.Add($"To run the files by the numbers in their paths instead, write {line}.");
+        }
+
+        return lines;
     }
 
     private static string Join(List<string> names, int first, int maxNames)

@@ -53,13 +53,12 @@ public sealed class SqlMigration
     /// transactions. The tool is recognized from the files; <see cref="MigrationTool"/> lists the known ones.
     /// </summary>
     /// <remarks>
-    /// An SQL file beside the migrations that the tool ignores, such as <c>seed.sql</c>, runs with a warning. Use <see cref="FromTool"/>
-    /// to skip such files, or to give values for placeholders. Where the files do not prove their tool, their text runs as written, and a
-    /// warning names what was guessed.
+    /// A folder that tools would read in different ways is refused, such as one with a <c>seed.sql</c> beside Flyway's migrations. The
+    /// message then has the call of <see cref="FromTool"/> that decides.
     /// </remarks>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
     /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
-    /// <exception cref="SpecException">The directory has no migration, or has one that cannot run.</exception>
+    /// <exception cref="SpecException">The directory has no migration, has one that cannot run, or is ambiguous.</exception>
     public static IReadOnlyList<SqlMigration> FromDirectory(string path) =>
         FolderReader.Read(path, tool: null, placeholders: null).ConvertAll(FromFolder);
 

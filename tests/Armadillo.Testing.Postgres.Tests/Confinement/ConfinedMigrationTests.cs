@@ -323,19 +323,6 @@ public sealed class ConfinedMigrationTests(UntouchedServer foreign) : IClassFixt
         Assert.Equal("kept", await QueryAsync(fixture.ConnectionString, "SELECT v FROM result"));
     }
 
-    [Fact]
-    public async Task A_file_that_fails_in_an_assumed_transaction_runs_without_it()
-    {
-        await File.WriteAllTextAsync(Path.Combine(_directory, "1_a.sql"), "CREATE TABLE t (id serial);");
-        await File.WriteAllTextAsync(
-            Path.Combine(_directory, "2_b.sql"), "SET CONSTRAINTS ALL DEFERRED; INSERT INTO t DEFAULT VALUES; VACUUM t;");
-
-        await using var fixture = CreateFixture([.. SqlMigration.FromDirectory(_directory)]);
-        await fixture.StartAsync();
-
-        Assert.Equal("1", await QueryAsync(fixture.ConnectionString, "SELECT id::text FROM t"));
-    }
-
     private PostgresFixture CreateFixture(params SqlMigration[] migrations) =>
         new() { InitialSpec = new() { ExistingServer = foreign.ConnectionString, Migrations = migrations } };
 

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Migrations;
+using Armadillo.Testing.Protocols.Dialects;
 
 namespace Armadillo.Testing.Postgres.Tests.Migrations;
 
@@ -47,7 +48,8 @@ public sealed class MigrationFilesTests() : TestsInDirectory("armadillo-migratio
     [InlineData("-- Up Migration\nUP;\n-- Down Migration\nDROP;", "-- Up Migration\nUP;\n\n")]
     [InlineData("-- Down migration is not possible\nUP;", "-- Down migration is not possible\nUP;")]
     [InlineData("CREATE TABLE a (); -- goes down well", "CREATE TABLE a (); -- goes down well")]
-    public void The_part_that_undoes_a_migration_is_left_out(string sql, string expected) => Assert.Equal(expected, MigrationFiles.RemoveDownPart(sql));
+    public void The_part_that_undoes_a_migration_is_left_out(string sql, string expected) =>
+        Assert.Equal(expected, MigrationFiles.RemoveDownPart(sql, SqlDialect.DollarQuotes));
 
     [Theory]
     [InlineData("CREATE TABLE t (at timestamptz DEFAULT now(), day date DEFAULT CURRENT_DATE)", false)]

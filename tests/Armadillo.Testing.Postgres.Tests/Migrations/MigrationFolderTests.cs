@@ -16,7 +16,7 @@ public sealed class MigrationFolderTests : ServerTestBase
 
         var spec = new PostgresSpec
         {
-            Migrations = [.. SqlMigration.FromDirectory(Folder), .. SqlMigration.FromDirectory($"{Folder}/rows")],
+            Migrations = [.. SqlMigration.FromTool(MigrationTool.Flyway, Folder), .. SqlMigration.FromDirectory($"{Folder}/rows")],
         };
 
         Assert.Equal(["V1__a.sql", "V2__b.sql"], spec.Migrations.Select(migration => Path.GetFileName(migration.Name)));
@@ -62,6 +62,16 @@ public sealed class MigrationFolderTests : ServerTestBase
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync([.. SqlMigration.FromDirectory(Folder)]));
 
         Assert.Contains("transaction is aborted", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_file_that_the_server_rejects_in_a_transaction_fails_with_the_line_that_leaves_it_out()
+    {
+        await WriteFileAsync("db/1_a.sql", "SET CONSTRAINTS ALL DEFERRED; VACUUM pg_am;");
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync([.. SqlMigration.FromDirectory(Folder)]));
+
+        Assert.Matches(@"(?s)cannot run inside a transaction.*FromTool\(MigrationTool\.ImageEntryPoint", failure.Message);
     }
 
     [Fact]
@@ -140,6 +150,7 @@ public sealed class MigrationFolderTests : ServerTestBase
     [InlineData(ScriptTransaction.ByTool, "SET LOCAL search_path = shop;\n\\connect other\n", false)]
     [InlineData(ScriptTransaction.ByTool, "\\set ON_ERROR_STOP off\nDROP TABLE t;", false)]
     [InlineData(ScriptTransaction.ByTool, "ALTER TYPE m ADD VALUE 'a'; SELECT set_config('role', current_setting('a.b'), true);", true)]
+    [InlineData(ScriptTransaction.ByTool, "CREATE TABLE t (); BEGIN; DELETE FROM t; ROLLBACK;", false)]
     [InlineData(ScriptTransaction.IfNeeded, "SET LOCAL lock_timeout = '5s'; CREATE INDEX CONCURRENTLY ON t (n);", false)]
     [InlineData(ScriptTransaction.IfNeeded, "CREATE TABLE t ();", false)]
     [InlineData(ScriptTransaction.IfNeeded, "LOCK TABLE t;", true)]

@@ -1,6 +1,5 @@
+using System.Text.RegularExpressions;
 using Armadillo.Testing.MigrationFolders;
-using Armadillo.Testing.MigrationFolders.Reading;
-using Armadillo.Testing.MigrationFolders.Tools;
 
 namespace Armadillo.Testing.Tests.MigrationFolders;
 
@@ -41,7 +40,7 @@ public sealed class FileAccountingTests
             }
         }
 
-        Assert.InRange(acceptedCount, seedCount / 2, (2 * seedCount) - 1);
+        Assert.InRange(acceptedCount, seedCount / 4, (2 * seedCount) - 1);
     }
 
     private static List<string> Generate(TestFolder folder, Random random)
@@ -69,6 +68,13 @@ public sealed class FileAccountingTests
             var isEmpty = e.Message.Contains("has no migration", StringComparison.Ordinal);
             var namedCount = files.Count(file => e.Message.Contains(file, StringComparison.Ordinal));
             Assert.True(isEmpty ? namedCount == files.Count : namedCount > 0, $"{context}: {e.Message}");
+
+            // An offered line is not refused again.
+            foreach (var line in Regex.Matches(e.Message, @"Write SqlMigration\.FromTool\(MigrationTool\.(\w+)").AsEnumerable())
+            {
+                Assert.True(Check(folder, files, Enum.Parse<MigrationTool>(line.Groups[1].Value), context), $"{context}: {e.Message}");
+            }
+
             return false;
         }
 
@@ -80,15 +86,6 @@ public sealed class FileAccountingTests
         Assert.Equal(
             $"{context}: {string.Join('|', files.Order(StringComparer.Ordinal))}",
             $"{context}: {string.Join('|', accounted.Order(StringComparer.Ordinal))}");
-
-        // What runs although its tool would not run it has a warning.
-        var listing = new FolderListing(folder.FullPath, new FolderCall(folder.FullPath), isToolNamed: tool is not null);
-        (tool is { } named ? KnownTools.Get(named) : KnownTools.Recognize(listing)).Select(listing);
-        foreach (var stray in running.Except(listing.Steps.Select(step => step.File.RelativePath)))
-        {
-            Assert.True(tool is null && summary.Warnings.Any(warning => warning.Contains(stray, StringComparison.Ordinal)), context);
-        }
-
         return true;
     }
 }

@@ -35,7 +35,6 @@ public sealed class FileSelectionTests : IDisposable
 
         Assert.Equal(expected, _folder.GetOrder());
         Assert.EndsWith($"rules of {tool}.", _folder.GetReport().Describe()[0], StringComparison.Ordinal);
-        Assert.Empty(_folder.GetReport().FindWarnings());
     }
 
     [Theory]
@@ -63,27 +62,6 @@ public sealed class FileSelectionTests : IDisposable
     }
 
     [Theory]
-    [InlineData("20250630_b.sql 20250105120000_a.sql", MigrationTool.Supabase, "20250105120000_a.sql 20250630_b.sql")]
-    [InlineData("20250630_b.sql 20250105120000_a.sql", MigrationTool.Numbered, "20250630_b.sql 20250105120000_a.sql")]
-    [InlineData("fix.sql 1_a/tables.sql", MigrationTool.Numbered, "1_a/tables.sql")]
-    [InlineData("schema.sql migrations/1_a.sql", MigrationTool.ImageEntryPoint, "schema.sql")]
-    [InlineData("1_a.sql 2020_b/up.sql 2_b.sql", MigrationTool.Numbered, "1_a.sql 2_b.sql")]
-    [InlineData("1_a.sql more/2_b.sql", MigrationTool.DbUpWithSubfolders, "1_a.sql more/2_b.sql")]
-    [InlineData("2_add_mail.sql 2_mail_rollback.sql", MigrationTool.Numbered, "2_add_mail.sql")]
-    [InlineData("1_a.sql data.sql.gz", MigrationTool.ImageEntryPoint, "1_a.sql data.sql.gz")]
-    [InlineData("V1__a.sql 1_a.up.sql", MigrationTool.GolangMigrate, "1_a.up.sql")]
-    public void A_folder_with_two_readings_has_a_warning_with_the_line_that_decides(string files, MigrationTool tool, string expected)
-    {
-        _folder.WriteAll(files);
-
-        var message = _folder.GetReport().FindWarnings()[0];
-
-        Assert.Contains(files.Split(' ')[1], message, StringComparison.Ordinal);
-        Assert.Contains($"SqlMigration.FromTool(MigrationTool.{tool}, \"", message, StringComparison.Ordinal);
-        Assert.Equal(expected, _folder.GetOrder(tool));
-    }
-
-    [Theory]
     [InlineData("1_a.sql", "2_b.go")]
     [InlineData("V1__a.sql", "V2__B.java")]
     [InlineData("V1__a.sql", "beforeEachMigrateStatement.sql")]
@@ -105,64 +83,21 @@ public sealed class FileSelectionTests : IDisposable
         Assert.Contains(file, Assert.Throws<SpecException>(() => _folder.Read(MigrationTool.Numbered)).Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("00_roles.sql V1__a.sql R__b.sql", "00_roles.sql", MigrationTool.Flyway)]
-    [InlineData("Schema.sql V1__a.sql R__b.sql", "Schema.sql", MigrationTool.Flyway)]
-    [InlineData("V1__a.sql R__b.sql afterMigrate.sql seed.sql", "seed.sql", MigrationTool.Flyway)]
-    [InlineData("v1/V1__a.sql seed.sql", "seed.sql", MigrationTool.Flyway)]
-    [InlineData("1_a.up.sql 2_b.sql 3_c.up.sql", "2_b.sql", MigrationTool.GolangMigrate)]
-    [InlineData("1_a/migration.sql 1_a/rows.sql 2_b/migration.sql", "1_a/rows.sql", MigrationTool.Prisma)]
-    [InlineData("1_a.sql seed.sql", "seed.sql", MigrationTool.Numbered)]
-    public void A_stray_script_runs_with_a_warning_unless_the_tool_is_named(string files, string stray, MigrationTool tool)
+    [Fact]
+    public void A_subfolder_that_cannot_be_read_is_refused()
     {
-        _folder.WriteAll(files);
+        if (OperatingSystem.IsWindows() || Environment.IsPrivilegedProcess)
+        {
+            return;
+        }
 
-        Assert.Equal(files, _folder.GetOrder());
-        Assert.Contains($"{stray} is not", Assert.Single(_folder.GetReport().FindWarnings()), StringComparison.Ordinal);
-        Assert.Equal(files.Split(' ').Where(file => file != stray), _folder.GetOrder(tool).Split(' '));
-        Assert.Empty(_folder.GetReport(tool).FindWarnings());
-    }
-
-    [Theory]
-    [InlineData("relax.sql", "ALTER TABLE a DROP CONSTRAINT owner, ALTER n DROP NOT NULL;")]
-    [InlineData("undo_log.sql", "DROP TABLE IF EXISTS undo_log; CREATE TABLE `undo_log` (id int);")]
-    [InlineData("Clean.sql", "DROP TABLE IF EXISTS a;")]
-    public void A_stray_script_that_loses_nothing_runs(string file, string text)
-    {
         _folder.Write("V1__a.sql");
-        _folder.Write(file, text);
+        var subfolder = Directory.CreateDirectory(Path.Combine(_folder.FullPath, "more"), UnixFileMode.None);
 
-        Assert.Contains(file, _folder.GetOrder().Split(' '));
-    }
+        var refusal = _folder.GetRefusal(MigrationTool.Flyway);
 
-    [Fact]
-    public void A_down_file_with_the_number_of_another_is_skipped_if_it_drops_something()
-    {
-        _folder.WriteAll("2_add_mail.sql 2_drill_down.sql");
-        Assert.Equal("2_add_mail.sql 2_drill_down.sql", _folder.GetOrder());
-
-        _folder.Write("2_mail_down.sql", "ALTER TABLE guests DROP mail;");
-
-        Assert.Equal("2_add_mail.sql 2_drill_down.sql", _folder.GetOrder());
-    }
-
-    [Fact]
-    public void A_loose_script_does_not_hide_the_subfolders()
-    {
-        _folder.WriteAll("backfill.sql 2020-01-01-000000_a/up.sql");
-
-        Assert.Equal("2020-01-01-000000_a/up.sql", _folder.GetOrder());
-        Assert.Contains("backfill.sql is skipped", Assert.Single(_folder.GetReport().FindWarnings()), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_changelog_that_is_not_read_has_a_warning()
-    {
-        _folder.Write("master.yaml", "databaseChangeLog: []");
-        _folder.WriteAll("changes/a.sql changes/b.sql");
-
-        Assert.Equal("changes/a.sql changes/b.sql", _folder.GetOrder());
-        Assert.Contains("master.yaml is not read", Assert.Single(_folder.GetReport().FindWarnings()), StringComparison.Ordinal);
+        subfolder.Delete();
+        Assert.Contains("more/ is not readable", refusal, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -174,29 +109,17 @@ public sealed class FileSelectionTests : IDisposable
         Assert.Equal("all.sql", _folder.GetOrder());
     }
 
-    [Theory]
-    [InlineData("V1__a.sql V2__b.sql", "h2/V1__a.sql")]
-    [InlineData("a/V1__a.sql a/V2__b.sql b/V1__c.sql", "")]
-    public void Subfolders_that_repeat_a_version_are_separate_locations_unless_Flyway_is_named(string expected, string others)
-    {
-        _folder.WriteAll($"{expected} {others}");
-
-        Assert.Equal(expected, _folder.GetOrder());
-        Assert.Contains("same version", Assert.Single(_folder.GetReport().FindWarnings()), StringComparison.Ordinal);
-        Assert.Throws<SpecException>(() => _folder.Read(MigrationTool.Flyway));
-    }
-
     [Fact]
     public void The_report_follows_the_list_that_the_caller_has_made()
     {
-        _folder.WriteAll("V1__a.sql V2__b.sql U2__b.sql seed.sql");
+        _folder.WriteAll("V1__a.sql V2__b.sql U2__b.sql V3__c.sql");
 
         var report = new MigrationReport(_folder.Read().Take(2).Reverse().Select(step => step.FolderMigration!));
 
         Assert.Equal(
             [
                 "Order: V2__b.sql, V1__a.sql.", "Skipped (undoes a migration): U2__b.sql.",
-                "Skipped (taken out of the list by the caller): seed.sql.",
+                "Skipped (taken out of the list by the caller): V3__c.sql.",
             ],
             report.Describe().Skip(1));
     }

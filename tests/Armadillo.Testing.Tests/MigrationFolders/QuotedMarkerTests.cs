@@ -29,7 +29,7 @@ public sealed class QuotedMarkerTests
     [InlineData(false, "COPY t FROM stdin;\nrow without an end")]
     public void Only_a_marker_outside_of_strings_bodies_and_data_counts(bool hasBackticks, string up)
     {
-        var result = MigrationFiles.RemoveDownPartOrThrow(up + Down, hasBackticks ? SqlDialect.Backticks : SqlDialect.DollarQuotes);
+        var result = MigrationFiles.RemoveDownPart(up + Down, hasBackticks ? SqlDialect.Backticks : SqlDialect.DollarQuotes);
 
         Assert.Equal(up, result.TrimEnd());
     }
@@ -40,8 +40,13 @@ public sealed class QuotedMarkerTests
     [InlineData("-- migrate:up\nSELECT 'a;\n-- migrate:down\nDELETE FROM t; SELECT ';")]
     [InlineData("-- @DELIMITER $$\nSELECT 1;\n-- //@UNDO\n-- @DELIMITER $$\nDELETE FROM t;")]
     [InlineData("SELECT 'unclosed;\n-- migrate:down\nDELETE FROM t;")]
-    public void Where_the_quotes_are_in_doubt_a_marker_counts(string sql) =>
-        Assert.DoesNotContain("DELETE", MigrationFiles.RemoveDownPart(sql), StringComparison.Ordinal);
+    public void Where_the_quotes_are_in_doubt_a_marker_counts(string sql)
+    {
+        using var folder = new TestFolder();
+        folder.Write("a.sql", sql);
+
+        Assert.DoesNotContain("DELETE", folder.Read()[0].FolderMigration!.Read()[0].Text, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_tool_sees_its_other_directives_in_a_body()

@@ -55,11 +55,10 @@ public sealed class ScriptReadingTests : IDisposable
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nCREATE INDEX ON a (n);")]
     [InlineData("CREATE TABLE a ();\n-- DOWN MIGRATION (manual)\n-- DROP TABLE a;\nGRANT ALL ON a TO b;")]
     [InlineData("CREATE TABLE a ();\n-- down\nDROP TABLE b;")]
-    public void A_comment_about_the_down_migration_removes_nothing(string sql)
-    {
-        Assert.Equal(sql, MigrationFiles.RemoveDownPart(sql));
-        Assert.Equal(sql, RemoveDownPart(sql));
-    }
+    [InlineData("CREATE TABLE a ();\n-- Down migration: none, the rows stay\nSELECT 1;")]
+    [InlineData("-- up\nINSERT INTO a VALUES (1);\n-- down\nINSERT INTO a VALUES (2);")]
+    [InlineData("CREATE TABLE v (n int REFERENCES a ON DELETE CASCADE);\n-- up\nINSERT INTO a TABLE b;\n-- down\nINSERT INTO a TABLE c;")]
+    public void A_comment_about_the_down_migration_removes_nothing(string sql) => Assert.Equal(sql, RemoveDownPart(sql));
 
     [Theory]
     [InlineData("CREATE TABLE a ();\n", "-- Down Migration\nDROP TABLE a;")]
@@ -68,6 +67,7 @@ public sealed class ScriptReadingTests : IDisposable
     [InlineData("UPDATE a SET n = 2;\n", "-- DOWN MIGRATION\n-- =====\nUPDATE a SET n = 1;")]
     [InlineData("-- Up Migration\nUPDATE a SET n = 2;\n", "-- Down Migration (restores n)\nUPDATE a SET n = 1;")]
     [InlineData("-- Up Migration\n", "-- Down Migration\nDROP TABLE a;")]
+    [InlineData("-- Up\nCALL retire();\n", "-- Down\nINSERT INTO a VALUES (1);")]
     [InlineData("", "-- Down migration\nDROP TABLE a;")]
     public void A_heading_begins_the_down_section(string up, string down) =>
         Assert.Equal(up + new string('\n', down.Count('\n')), RemoveDownPart(up + down));
@@ -75,19 +75,25 @@ public sealed class ScriptReadingTests : IDisposable
     [Theory]
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;")]
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;\n-- Down migration\n")]
-    public void A_line_that_may_be_a_comment_is_refused_but_stays_a_marker_for_released_callers(string sql)
+    [InlineData("CREATE TABLE a ();\n--- Down migration: by hand\nDELETE FROM a;")]
+    [InlineData("CREATE TABLE a ();\n-- Down migration: bring the old row back\nINSERT INTO a VALUES (1);")]
+    [InlineData("UPDATE a SET n = 2;\n-- Down migration\n-- Restores n.\nUPDATE a SET n = 1;")]
+    [InlineData("DROP TABLE a;\n-- Down migration (rollback)\nCREATE TABLE a ();")]
+    public void A_line_that_may_be_a_marker_or_a_comment_is_refused(string sql)
     {
-        var failure = Assert.Throws<InvalidDataException>(() => RemoveDownPart(sql));
+        _folder.Write("V1__a.sql", sql);
 
-        Assert.StartsWith("line 2: ", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(sql.Split('\n')[0], MigrationFiles.RemoveDownPart(sql).TrimEnd());
+        Assert.StartsWith("line 2: ", Assert.Throws<InvalidDataException>(() => RemoveDownPart(sql)).Message, StringComparison.Ordinal);
+        var failure = Assert.Throws<InvalidDataException>(_folder.Read()[0].FolderMigration!.Read);
+        Assert.Contains("whole file, write SqlMigration.FromTool(MigrationTool.Flyway", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(sql, _folder.Read(MigrationTool.Flyway)[0].FolderMigration!.Read()[0].Text);
     }
 
     [Theory]
     [InlineData(MigrationTool.Flyway, "V1__a.sql", "'${Owner} ${flyway:filename}' -- ${no}", "'$1 é V1__a.sql' -- ${no}")]
     [InlineData(MigrationTool.DbUp, "1_a.sql", "'$owner$' $$ $1", "'$1 é' $$ $1")]
     [InlineData(MigrationTool.Tern, "1_a.sql", "'{{ .owner }}' '{{1},{2}}'", "'$1 é' '{{1},{2}}'")]
-    [InlineData(MigrationTool.MyBatis, "1_a.sql", "${changelog} ${owner} ${no}", "CHANGELOG $1 é ${no}")]
+    [InlineData(MigrationTool.MyBatis, "1_a.sql", "${changelog} ${owner} -- ${no}", "CHANGELOG $1 é -- ${no}")]
     [InlineData(
         MigrationTool.Goose,
         "1_a.sql",
@@ -104,8 +110,10 @@ public sealed class ScriptReadingTests : IDisposable
 
     [Theory]
     [InlineData("V1__a.sql", "SELECT 1;\nSELECT '-- ${owner}', '${flyway:table}';", "Flyway")]
-    [InlineData("Script0001.sql", "SELECT 1;\nSELECT '$owner$';", "DbUp")]
-    [InlineData("Script0001.sql", "SELECT 1;\nCREATE SCHEMA \"$owner$\";", "DbUp")]
+    [InlineData("V1__a.sql", "SELECT 1;\nSELECT 'Dear ${owner}';", "Flyway")]
+    [InlineData("1_a.sql", "SELECT 1;\nSELECT '${owner}';\n-- //@UNDO\n", "MyBatis")]
+    [InlineData("1_a.sql", "--liquibase formatted sql\nSELECT '${owner}';", "Liquibase")]
+    [InlineData("1_a.sql", "-- +goose ENVSUB ON\nSELECT '${owner}';\n-- +goose Up\n", "Goose")]
     [InlineData("1_a.sql", "-- +goose ENVSUB ON\nSELECT '${owner?}';\n-- +goose Up\n", "Goose")]
     public void A_placeholder_without_a_value_is_refused_with_the_line_that_gives_one(string file, string text, string tool)
     {
@@ -122,13 +130,15 @@ public sealed class ScriptReadingTests : IDisposable
         _folder.Write("1_a.sql", "--liquibase formatted sql\n--property name:owner value:ann\n--changeset a:1\nSELECT 1;\n");
         _folder.Write("2_b.sql", "--liquibase formatted sql\nSELECT 2;\n--changeset a:2\nSELECT '${owner}';");
 
-        Assert.Equal("\n\n--changeset a:2\nSELECT 'ann';", _folder.Read()[1].FolderMigration!.Read()[0].Text);
-        Assert.Contains("2_b.sql has statements before", Assert.Single(_folder.GetReport().FindWarnings()), StringComparison.Ordinal);
+        var steps = _folder.Read(MigrationTool.Liquibase);
+
+        Assert.Equal("\n\n--changeset a:2\nSELECT 'ann';", steps[1].FolderMigration!.Read()[0].Text);
+        Assert.Contains("2_b.sql: statements before", _folder.GetRefusal(), StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("V1__a.sql", "V2__b.sql", "SELECT $${\"a\": 1}$$, $json${\"b\": {}}$json$, $${1,2}$$;")]
-    [InlineData("V1__a.sql", "seed.sql", "SELECT 'Dear $name$';")]
+    [InlineData("V1__a.sql", "V2__b.sql", "SELECT 'Dear $name$';")]
     [InlineData("1_a.sql", "2_dump.sql", "-- MariaDB dump 10.19\nSELECT 'Dear $name$';")]
     public void Text_that_cannot_be_a_placeholder_of_the_folder_stays(string first, string second, string text)
     {
@@ -160,6 +170,14 @@ public sealed class ScriptReadingTests : IDisposable
     }
 
     [Fact]
+    public void The_comment_of_Evolve_leaves_out_the_transaction_that_Flyway_would_begin()
+    {
+        _folder.Write("V1__a.sql", "-- evolve-tx-off\nCALL fill();");
+
+        Assert.Equal(ScriptTransaction.IfNeeded, _folder.Read()[0].FolderMigration!.Read()[0].Transaction);
+    }
+
+    [Fact]
     public void A_compressed_script_is_unpacked_unless_it_is_cut_off()
     {
         var path = _folder.Write("1_a.sql.gz");
@@ -175,5 +193,5 @@ public sealed class ScriptReadingTests : IDisposable
         Assert.Throws<InvalidDataException>(step.Read);
     }
 
-    private static string RemoveDownPart(string sql) => MigrationFiles.RemoveDownPartOrThrow(sql, SqlDialect.DollarQuotes);
+    private static string RemoveDownPart(string sql) => MigrationFiles.RemoveDownPart(sql, SqlDialect.DollarQuotes);
 }

@@ -28,5 +28,8 @@ internal sealed class TestFolder(string name = "migrations") : IDisposable
 
     public string GetOrder(MigrationTool? tool = null) => string.Join(' ', Read(tool).Select(step => step.FolderMigration!.RelativePath));
 
+    public string GetRefusal(MigrationTool? tool = null) =>
+        Assert.Throws<SpecException>(() => Read(tool)).Message.Replace(FullPath, "db", StringComparison.Ordinal);
+
     public MigrationReport GetReport(MigrationTool? tool = null) => new(Read(tool).Select(step => step.FolderMigration!));
 }

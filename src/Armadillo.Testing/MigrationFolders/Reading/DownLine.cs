@@ -38,17 +38,20 @@ internal sealed record DownLine
     /// <summary>Whether these words say that there is no such section, as in "Down migration: by hand".</summary>
     public required bool DeniesSection { get; init; }
 
-    /// <summary>Whether an unclear line is more likely a marker. Otherwise, taking it for one would lose a part of the migration.</summary>
-    public bool IsLikelyMarker => !DeniesSection && (FollowsUpMarker || !IsAside);
-
     /// <summary>Whether a line that is taken for a comment stands where a section would begin, and does not say otherwise.</summary>
-    public bool MayHideSection => FollowsCode && PrecedesCode && !IsSentence && !DeniesSection && !QuotesStatements;
+    private bool MayHideSection => FollowsCode && PrecedesCode && !IsSentence && !DeniesSection && !QuotesStatements;
 
     private bool IsHeading => !HasRemark && TouchesCode;
 
     private bool IsAside => KeepsAdding || (QuotesStatements && !PrecedesRemoval);
 
-    public DownLineMeaning Interpret()
+    public DownLineMeaning Interpret() => FindLikelyMeaning() switch
+    {
+        DownLineMeaning.Comment when MayHideSection => DownLineMeaning.Unclear,
+        var meaning => meaning,
+    };
+
+    private DownLineMeaning FindLikelyMeaning()
     {
         if (!PrecedesCode || (IsSentence && !FollowsUpMarker && !PrecedesUpMarker))
         {

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Armadillo.Testing.MigrationFolders.Scripts;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MigrationFolders.Reading;
@@ -20,14 +19,26 @@ internal static partial class DownSections
 
     /// <summary>Removes the down sections of a file whose tool is unknown.</summary>
     /// <param name="text">The file.</param>
-    /// <param name="refusesDoubt">Whether an unclear line that reads like a comment is an error. Otherwise it is a marker.</param>
-    /// <param name="guessedLines">Receives the unclear lines that are not refused, and what they are taken for.</param>
-    /// <exception cref="InvalidDataException">Such a line is refused.</exception>
-    public static string RemoveAny(string text, bool refusesDoubt = true, List<(int Number, bool IsMarker)>? guessedLines = null)
+    /// <param name="getAdvice">Returns a further sentence for the exception.</param>
+    /// <exception cref="InvalidDataException">A line may be a marker or a comment.</exception>
+    public static string RemoveAny(string text, Func<string>? getAdvice = null)
     {
         var rest = Remove(text, ToolDownMarker(), ToolUpMarker());
         rest = Remove(rest, FindShortMarkers(rest), ShortUpMarker());
-        return Remove(rest, FindMarkersInWords(rest, refusesDoubt, guessedLines), UpWords());
+        return Remove(rest, FindMarkersInWords(rest, getAdvice), UpWords());
+    }
+
+    /// <summary>Whether a file has a down section, and no line that may be a comment instead.</summary>
+    public static bool HasAny(string text)
+    {
+        try
+        {
+            return RemoveAny(text) != text;
+        }
+        catch (InvalidDataException)
+        {
+            return false;
+        }
     }
 
     /// <summary>In a file that only inserts rows, "-- up" and "-- down" describe the data.</summary>
@@ -60,7 +71,7 @@ internal static partial class DownSections
     }
 
     /// <summary>"-- Down migration" is a marker of node-pg-migrate, but also the beginning of an ordinary comment.</summary>
-    private static IEnumerable<Match> FindMarkersInWords(string text, bool refusesDoubt, List<(int Number, bool IsMarker)>? guessedLines)
+    private static IEnumerable<Match> FindMarkersInWords(string text, Func<string>? getAdvice)
     {
         var lines = DownWords().Matches(text);
         if (lines.Count == 0)
@@ -98,32 +109,17 @@ internal static partial class DownSections
                 DeniesSection = Denial().IsMatch(line.Value) && !Restriction().IsMatch(line.Value),
             };
             var meaning = context.Interpret();
-            var isDecorated = line.Value.StartsWith("---", StringComparison.Ordinal);
-            if (meaning == DownLineMeaning.Unclear && (context.IsLikelyMarker || isDecorated))
+            if (meaning == DownLineMeaning.Unclear)
             {
-                guessedLines?.Add((GetLineNumber(text, line), context.IsLikelyMarker));
-            }
-            else if (meaning == DownLineMeaning.Comment && context.MayHideSection)
-            {
-                guessedLines?.Add((GetLineNumber(text, line), IsMarker: false));
-            }
-
-            if (meaning == DownLineMeaning.Unclear && !context.IsLikelyMarker && refusesDoubt)
-            {
-                if (isDecorated)
-                {
-                    // Further dashes decorate a comment.
-                    continue;
-                }
-
                 throw ScriptText.CreateProblem(
                     text,
                     line.Index,
                     "'-- Down migration' may be a comment, or begin a section that must not run. For sections, write the lines "
-                    + "'-- Up Migration' and '-- Down Migration' without further words. For a comment, begin it with other words.");
+                    + "'-- Up Migration' and '-- Down Migration' without further words. For a comment, begin it with other words."
+                    + getAdvice?.Invoke());
             }
 
-            if (meaning != DownLineMeaning.Comment)
+            if (meaning == DownLineMeaning.Marker)
             {
                 yield return line;
                 if (!context.PrecedesUpMarker)
@@ -148,8 +144,6 @@ internal static partial class DownSections
 
     private static int FindIndex(Regex regex, string text, int start) =>
         regex.Match(text, start) is { Success: true } match ? match.Index : text.Length;
-
-    private static int GetLineNumber(string text, Match line) => ScriptFile.GetLine(text, line.Index);
 
     private static bool Contains(Range range, int index) => range.Start.Value < index && index < range.End.Value;
 

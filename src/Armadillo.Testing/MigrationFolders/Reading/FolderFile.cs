@@ -21,10 +21,10 @@ internal sealed class FolderFile(string fullPath, string relativePath)
 
     public bool IsCompressedSql => Name.EndsWith(".sql.gz", StringComparison.OrdinalIgnoreCase);
 
+    public bool IsAnySql => IsSql || IsCompressedSql;
+
     /// <summary>Its content, as evidence. It is empty if the file cannot be read, which is reported when the file is to run.</summary>
     public string Text => field ??= ReadText();
-
-    public ScriptOutline Outline => field ??= new(Text);
 
     public override string ToString() => relativePath;
 

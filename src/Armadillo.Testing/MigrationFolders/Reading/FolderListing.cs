@@ -41,15 +41,16 @@ internal sealed class FolderListing
     /// <summary>What runs, in order. A callback may occur several times.</summary>
     public List<FolderStep> Steps { get; } = [];
 
-    /// <summary>Open scripts in subfolders that lie beside migrations, and so count as stray scripts like those at the top.</summary>
-    public List<FolderFile> StrayCandidates { get; } = [];
+    /// <summary>The relative paths of the files that run, each at its first step.</summary>
+    public List<string> Order => [.. Steps.Select(step => step.File.RelativePath).Distinct()];
 
     public List<SkippedFile> Skipped { get; } = [];
 
-    public List<string> Warnings { get; } = [];
+    /// <summary>Why tools would treat a file differently, by its relative path. Such a folder needs the name of its tool.</summary>
+    public OrderedDictionary<string, string> Doubts { get; } = [];
 
-    /// <summary>For a warning that files run: their relative paths. It is void once the user has taken them all out.</summary>
-    public Dictionary<string, List<string>> WarnedFiles { get; } = [];
+    /// <summary>The further tools whose file names the folder has.</summary>
+    public List<MigrationTool> RivalTools { get; } = [];
 
     /// <summary>The reasons to refuse the folder.</summary>
     public List<string> Problems { get; } = [];
@@ -72,20 +73,20 @@ internal sealed class FolderListing
         }
     }
 
-    /// <summary>Skips a file of which the user may expect that it runs. Whoever names the tool expects its rules.</summary>
-    public void SkipWithWarning(FolderFile file, string reason)
+    /// <summary>Notes that tools would treat files differently. Whoever names the tool expects its rules, and so leaves no doubt.</summary>
+    public void Doubt(IEnumerable<FolderFile> files, string reason)
     {
-        Skip(file, reason);
-        if (!IsToolNamed)
+        foreach (var file in IsToolNamed ? [] : files)
         {
-            Warnings.Add($"{file} is skipped ({reason}). If it is needed, add SqlMigration.FromFile or SqlMigration.FromCode.");
+            Doubts.TryAdd(file.RelativePath, reason);
         }
     }
 
-    public void WarnAboutRunning(List<FolderFile> files, string warning)
+    /// <summary>Skips a file of which the user may expect that it runs.</summary>
+    public void SkipInDoubt(FolderFile file, string reason)
     {
-        Warnings.Add(warning);
-        WarnedFiles[warning] = files.ConvertAll(file => file.RelativePath);
+        Skip(file, reason);
+        Doubt([file], reason);
     }
 
     public void Refuse(FolderFile file, string problem)
@@ -94,30 +95,33 @@ internal sealed class FolderListing
         Problems.Add(problem);
     }
 
-    /// <summary>Skips a file that was selected to run.</summary>
-    public void Withdraw(FolderFile file, string reason)
-    {
-        Steps.RemoveAll(step => step.File == file);
-        Skipped.Add(new SkippedFile(file.RelativePath, reason));
-    }
-
-    /// <summary>Refuses a migration that is not SQL. If the tool is only guessed, the file may be a helper, and is skipped.</summary>
+    /// <summary>Refuses a migration that is not SQL. If the tool is only guessed, the real one may ignore the file.</summary>
     public void ReportUnsupported(FolderFile file)
     {
         if (IsToolGuessed)
         {
-            SkipWithWarning(file, "may be a migration, but cannot run here");
+            SkipInDoubt(file, "named like a migration, but only SQL can run here");
             return;
         }
 
         Refuse(
             file,
             $"{file} is a migration that cannot run here: only .sql files can, and .sql.gz files where the tool reads them. "
-            + "Keep it out of the folder's copy, and do its work with SqlMigration.FromFile or SqlMigration.FromCode.");
+            + $"Do its work with SqlMigration.FromFile or SqlMigration.FromCode, and do not copy it: {Call.WithoutCopyOf(file)}.");
     }
 
-    /// <summary>Reports what the tool would reject. Unless the user has named it, the folder may just borrow its conventions.</summary>
-    public void ReportViolation(string violation) => (IsToolNamed ? Problems : Warnings).Add(violation);
+    /// <summary>Refuses files that the tool would reject. If the tool is only guessed, the folder may just borrow its names.</summary>
+    public void ReportViolation(IReadOnlyCollection<FolderFile> files, string violation)
+    {
+        if (IsToolGuessed)
+        {
+            Doubt(files, violation);
+        }
+        else
+        {
+            Problems.Add($"{MigrationNames.Join(files)}: {violation}.");
+        }
+    }
 
     private void Add(DirectoryInfo directory, string prefix, HashSet<string> ancestors)
     {
@@ -128,8 +132,7 @@ internal sealed class FolderListing
         }
         catch (UnauthorizedAccessException) when (prefix.Length > 0)
         {
-            Skipped.Add(new SkippedFile(prefix, "not readable"));
-            Warnings.Add($"{prefix} is skipped (not readable).");
+            Problems.Add($"{prefix} is not readable, so its migrations would be missing. Grant access to it, or move it elsewhere.");
             return;
         }
 

@@ -43,7 +43,13 @@ internal static partial class MigrationNames
     /// <summary>Whether a file that is no <c>.sql</c> file may still fill a database.</summary>
     public static bool MayHoldSql(string name) => OtherSqlFile().IsMatch(name);
 
-    /// <summary>Joins names for a warning, which shows only the first ones.</summary>
+    /// <summary>Whether a file holds the rows of a table.</summary>
+    public static bool IsTable(string name) => TableFile().IsMatch(name);
+
+    /// <summary>Whether a file is the kind of code that configures, embeds or starts a migration tool.</summary>
+    public static bool IsProjectCode(string name) => ProjectCode().IsMatch(name);
+
+    /// <summary>Joins names for a message, which shows only the first ones.</summary>
     public static string Join<T>(IReadOnlyCollection<T> names)
     {
         const int MaxCount = 10;
@@ -72,4 +78,12 @@ internal static partial class MigrationNames
 
     [GeneratedRegex(@"\.(sql\.(gz|xz|zst|bz2|zip)|psql|pgsql|mysql|ddl|dump|backup|sh)$", Options)]
     private static partial Regex OtherSqlFile();
+
+    [GeneratedRegex(@"\.[ct]sv(\.gz)?$", Options)]
+    private static partial Regex TableFile();
+
+    [GeneratedRegex(
+        @"\.(go|java|kt|class)$|config\.|^(index|__init__|env|knexfile|schema|relations|run|runner|(run[_-]?)?migrat(e|or|ions?))\.",
+        Options)]
+    private static partial Regex ProjectCode();
 }

@@ -67,7 +67,7 @@ internal sealed record ScriptSource(string Text, ScriptSettings Settings, Folder
                 text,
                 match.Index,
                 $"the placeholder {match.Value} has no value. Give one: {Call.With(Settings.Tool, name)}. "
-                + $"If it is ordinary text, give \"{match.Value}\" as the value.");
+                + $"If it is ordinary text, write {Call.With(Settings.Tool, name, match.Value)}.");
         });
     }
 }
@@ -77,9 +77,6 @@ internal sealed record ScriptSource(string Text, ScriptSettings Settings, Folder
 internal sealed record ScriptSettings(MigrationTool Tool)
 {
     public bool IsToolNamed { get; init; }
-
-    /// <summary>Whether nothing in the folder shows its tool but the name of this file, which follows the convention of DbUp.</summary>
-    public bool HasDbUpName { get; init; }
 
     /// <summary>Whether a placeholder without a value is ordinary text.</summary>
     public bool KeepsUnknownPlaceholders { get; init; }
@@ -100,13 +97,26 @@ internal sealed record FolderCall(string Path)
 {
     public string With(MigrationTool tool) => $"SqlMigration.FromTool(MigrationTool.{tool}, {Quote(Path)})";
 
-    public string With(MigrationTool tool, string placeholder) =>
+    public string With(MigrationTool tool, string placeholder, string value = "...") =>
         $"SqlMigration.FromTool(MigrationTool.{tool}, {Quote(Path)}, "
-        + $"new Dictionary<string, string> {{ [{Quote(placeholder)}] = \"...\" }})";
+        + $"new Dictionary<string, string> {{ [{Quote(placeholder)}] = {Quote(value)} }})";
 
-    /// <summary>Returns the filter that takes one file out of the result. Other subfolders may have a file of the same name.</summary>
-    public static string Without(FolderFile file) =>
-        $".Where(step => !step.Name.Replace('\\\\', '/').EndsWith({Quote($"/{file.RelativePath}")})).ToList()";
+    public string ForFile(string relativePath) => $"SqlMigration.FromFile({Quote(Join(relativePath))})";
+
+    /// <summary>Returns the item of a project file that keeps a file out of the build's output.</summary>
+    public string WithoutCopyOf(FolderFile file) => $"<Content Remove=\"{Join(file.RelativePath)}\" />";
+
+    /// <summary>Returns the filter that takes one file out of the result.</summary>
+    public static string Without(string relativePath) => $".Where(step => !{Matches(relativePath)}).ToList()";
+
+    /// <summary>Returns the projection that runs one file of the result without the rules of its tool.</summary>
+    public static string AsPlainFile(string relativePath) =>
+        $".Select(step => {Matches(relativePath)} ? SqlMigration.FromFile(step.Name) : step).ToList()";
+
+    /// <summary>Other subfolders may have a file of the same name.</summary>
+    private static string Matches(string relativePath) => $"step.Name.Replace('\\\\', '/').EndsWith({Quote($"/{relativePath}")})";
+
+    private string Join(string relativePath) => $"{Path.TrimEnd('/', '\\')}/{relativePath}";
 
     private static string Quote(string text) =>
         $"\"{text.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";

@@ -33,41 +33,16 @@ internal static partial class UndoScripts
         static string ReplaceWithUp(string name, Group word) => name.Remove(word.Index, word.Length).Insert(word.Index, "up");
     }
 
-    /// <summary>Whether a name contains "rollback", "revert" or "undo" as a word.</summary>
-    public static bool MentionsUndo(string name) => UndoWord().IsMatch(name);
-
-    /// <summary>Whether a name has such a word, or ends with "down" while the file drops something.</summary>
+    /// <summary>Whether a name has "rollback", "revert" or "undo" as a word, or ends with "down" while the file drops something.</summary>
     public static bool MayUndo(FolderFile file) =>
-        MentionsUndo(file.Name) || (DownEnding().IsMatch(file.Name) && Drop().IsMatch(file.Text));
-
-    /// <summary>Decides by its statements whether a file that <see cref="MayUndo"/> undoes the others with its number.</summary>
-    public static bool UndoesItsVersion(FolderListing folder, FolderFile file)
-    {
-        var version = MigrationNames.GetVersion(file.Name);
-        var partners = folder.Files
-            .Where(other => other.IsSql && other.Parent == file.Parent && MigrationNames.GetVersion(other.Name) == version)
-            .Where(other => !MayUndo(other)).Select(other => other.Outline).ToList();
-        var script = file.Outline;
-        if (partners.Exists(partner => partner.Created.Overlaps(script.Dropped) || partner.Dropped.Overlaps(script.Created)))
-        {
-            return true;
-        }
-
-        if (script.OnlyRemoves && partners.Exists(partner => partner.Filled.Overlaps(script.Used.Concat(script.Emptied))))
-        {
-            return true;
-        }
-
-        var addsObjects = script.Created.Except(partners.SelectMany(partner => partner.Created)).Any();
-        return partners.Count > 0 && UndoEnding().IsMatch(file.Name) && !addsObjects;
-    }
-
-    /// <summary>Whether a file such as <c>undo_log.sql</c> is named after its table.</summary>
-    public static bool CreatesTableOfItsName(FolderFile file) => NewTable().Matches(file.Text)
-        .Select(match => match.Groups["name"].Value)
-        .Any(table => MentionsUndo($"{table}.") && file.Name.Contains(table, StringComparison.OrdinalIgnoreCase));
+        UndoWord().IsMatch(file.Name) || (DownEnding().IsMatch(file.Name) && Drop().IsMatch(file.Text));
 
     public static bool IsUndoFolder(string name) => UndoFolder().IsMatch(name);
+
+    /// <summary>Whether a file such as <c>undo_log.sql</c> is named after its table.</summary>
+    private static bool CreatesTableOfItsName(FolderFile file) => NewTable().Matches(file.Text)
+        .Select(match => match.Groups["name"].Value)
+        .Any(table => UndoWord().IsMatch($"{table}.") && file.Name.Contains(table, StringComparison.OrdinalIgnoreCase));
 
     [GeneratedRegex(
         @"^U[0-9]+([._][0-9]+)*__|(^|\.)" + Word + @"\.sql$|^[0-9]+[_-](down|undo)\.sql$|^[0-9]+\.undo\.", MigrationNames.Options)]
@@ -87,9 +62,6 @@ internal static partial class UndoScripts
 
     [GeneratedRegex("^_?" + Word + "s?$", MigrationNames.Options)]
     private static partial Regex UndoFolder();
-
-    [GeneratedRegex(Word + @"\.sql$", MigrationNames.Options)]
-    private static partial Regex UndoEnding();
 
     [GeneratedRegex(@"\bCREATE\s+TABLE\s+(IF\s+NOT\s+EXISTS\s+)?([^\s.(]+\.)?[`""]?(?<name>\w+)", MigrationNames.Options)]
     private static partial Regex NewTable();

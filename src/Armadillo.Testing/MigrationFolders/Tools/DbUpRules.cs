@@ -10,32 +10,17 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
 {
     public override bool HasPlaceholders => true;
 
-    public static bool IsTypicalName(string name) => TypicalName().IsMatch(name);
-
-    /// <summary>Refuses a string that is nothing but a variable, such as <c>'$Owner$'</c>. With DbUp's names, it proves the tool.</summary>
-    public static void ThrowIfStringIsVariable(ScriptSource source)
-    {
-        var text = source.Text;
-        foreach (var (variable, literal) in FindVariablesInStrings(text))
-        {
-            if (text.AsSpan(literal).TrimStart("EeNn").Length == variable.Length + "''".Length)
-            {
-                var choice = DescribeChoice(source.Call, MigrationTool.DbUp, variable);
-                throw ScriptText.CreateProblem(text, variable.Index, $"the variable {variable.Value} has no value. {choice}");
-            }
-        }
-    }
-
-    /// <summary>Warns about text such as <c>$name$</c> in a folder without a tool: DbUp replaces it, and others store it.</summary>
-    public static void WarnAboutVariables(FolderListing folder)
+    /// <summary>Refuses text such as <c>$name$</c> in a folder without a tool: DbUp replaces it, and others store it.</summary>
+    public static void RefuseVariables(FolderListing folder)
     {
         var files = folder.Steps.Select(step => step.File).Where(file => FindVariablesInStrings(file.Text).Any()).ToList();
         if (files.Count > 0)
         {
-            var variable = FindVariablesInStrings(files[0].Text).First().Variable;
-            var named = folder.Steps.Exists(step => step.File.Depth > 0) ? MigrationTool.DbUpWithSubfolders : MigrationTool.DbUp;
-            var choice = DescribeChoice(folder.Call, named, variable);
-            folder.Warnings.Add($"text such as {variable.Value} stays as written in {MigrationNames.Join(files)}. {choice}");
+            var variable = FindVariablesInStrings(files[0].Text).First();
+            var tool = folder.Steps.Exists(step => step.File.Depth > 0) ? MigrationTool.DbUpWithSubfolders : MigrationTool.DbUp;
+            folder.Problems.Add(
+                $"{MigrationNames.Join(files)}: {variable.Value} may be a placeholder without a value. For a variable of DbUp, write "
+                + $"{folder.Call.With(tool, variable.Groups["name"].Value)}. For text, write {folder.Call.With(MigrationTool.Numbered)}.");
         }
     }
 
@@ -50,11 +35,7 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source) =>
         [new(source.ReplaceAll(source.Text, Variable()), ScriptTransaction.IfNeeded)];
 
-    private static string DescribeChoice(FolderCall call, MigrationTool named, Match variable) =>
-        $"For a variable of DbUp, write {call.With(named, variable.Groups["name"].Value)}. "
-        + $"For text, write {call.With(MigrationTool.Numbered)}.";
-
-    private static IEnumerable<(Match Variable, Range Literal)> FindVariablesInStrings(string text)
+    private static IEnumerable<Match> FindVariablesInStrings(string text)
     {
         if (!LoneVariable().IsMatch(text) || GeneratedScript().IsMatch(text))
         {
@@ -69,13 +50,10 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
             var count = LoneVariable().Matches(literal).DistinctBy(variable => variable.Value).Count();
             if (count > 0 && count * 2 == literal.AsSpan().Count('$') && !HashPrefix().IsMatch(literal))
             {
-                yield return (LoneVariable().Match(text, range.Start.Value), range);
+                yield return LoneVariable().Match(text, range.Start.Value);
             }
         }
     }
-
-    [GeneratedRegex("^Script[0-9]{3}", MigrationNames.Options)]
-    private static partial Regex TypicalName();
 
     [GeneratedRegex(@"\$((argon2|[bs]crypt|pbkdf2|sha[0-9]|md5|apr1)[\w-]*|[yPHS])\$", RegexOptions.ExplicitCapture)]
     private static partial Regex HashPrefix();

@@ -21,23 +21,19 @@ internal sealed partial class FlywayCallbacks
             .ToLookup(file => CallbackName().Match(file.Name).Groups["event"].Value);
         foreach (var file in _files["beforeEachMigrateStatement"].Concat(_files["afterEachMigrateStatement"]))
         {
-            folder.Refuse(file, $"{file} is a callback for each statement, which cannot run here. Keep it out of the folder's copy.");
+            folder.Refuse(file, $"{file} is a callback for each statement, which cannot run here. Run Flyway with SqlMigration.FromCode.");
         }
 
         // Flyway runs these in the session of the migration. Here, each file has its own.
         foreach (var file in _files["afterConnect"].Concat(_files["beforeEachMigrate"]))
         {
-            var choosesSchema = SchemaChoice().IsMatch(file.Text);
-            if (choosesSchema && (folder.IsToolNamed || MovesTables(file)))
+            if (SessionSetting().IsMatch(file.Text))
             {
                 folder.Refuse(
                     file,
-                    $"{file} chooses a schema for the migrations, but here each file has its own session. Keep it out of the folder's "
-                    + "copy, and make that schema the default of the database in an earlier migration.");
-            }
-            else if (choosesSchema || SessionSetting().IsMatch(file.Text))
-            {
-                folder.Warnings.Add($"What {file} sets does not reach the migrations, because here each file has its own session.");
+                    $"{file} changes the session of the migrations, but here each file has its own session. Run Flyway itself with "
+                    + "SqlMigration.FromCode. Or make the setting a default of the database in an earlier migration, and do not copy "
+                    + $"the file: {folder.Call.WithoutCopyOf(file)}.");
             }
         }
     }
@@ -72,7 +68,7 @@ internal sealed partial class FlywayCallbacks
         // An ordinary script may have this name by chance.
         foreach (var file in _files["createSchema"])
         {
-            _folder.SkipWithWarning(file, "a callback for the schemas that Flyway itself creates");
+            _folder.SkipInDoubt(file, "a callback for the schemas that Flyway itself creates");
         }
 
         foreach (var file in _files.SelectMany(files => files))
@@ -80,9 +76,6 @@ internal sealed partial class FlywayCallbacks
             _folder.Skip(file, "a callback whose event does not occur in 'flyway migrate'");
         }
     }
-
-    private bool MovesTables(FolderFile callback) =>
-        !DefaultSchemaChoice().IsMatch(callback.Text) && _folder.Files.Any(file => file.IsSql && file.Outline.HasUnqualifiedTable);
 
     private void Run(string eventName)
     {
@@ -101,12 +94,9 @@ internal sealed partial class FlywayCallbacks
         RegexOptions.ExplicitCapture)]
     private static partial Regex CallbackName();
 
-    [GeneratedRegex(@"^[ \t]*(SET[ \t]+((SESSION|LOCAL)[ \t]+)?(search_path|SCHEMA)|USE)\b", ScriptText.MarkerOptions)]
-    private static partial Regex SchemaChoice();
-
-    [GeneratedRegex(@"(\A|;|--.*\n)[ \t\r\n]{0,100}SET\s", ScriptText.MarkerOptions)]
+    /// <summary>A timeout cannot change what the migrations create.</summary>
+    [GeneratedRegex(
+        @"(\A|;|--.*\n|\*/)[ \t\r\n]{0,100}(SET\s(?!\s*((SESSION|LOCAL)\s+)?\w+_timeout\b)|USE\s|SELECT\s+(pg_catalog\.)?set_config\b)",
+        ScriptText.MarkerOptions)]
     private static partial Regex SessionSetting();
-
-    [GeneratedRegex("""\b(search_path\s*(=|TO)|SET\s+SCHEMA)\s*("\$user"\s*,\s*)?['"]?public\b""", ScriptText.MarkerOptions)]
-    private static partial Regex DefaultSchemaChoice();
 }

@@ -26,19 +26,14 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
         }
 
         // Beside other scripts, a subfolder with Flyway's names may be an archive or a copy.
-        if (!folder.TopScripts.Any())
+        var migration = scripts.Find(file => !MigrationNames.IsSideFolder(file.Parent));
+        if (folder.TopScripts.Any())
         {
-            var above = folder.Files.Where(file => file is { IsSql: true, Depth: 1 } && scripts[0].Depth > 1);
-            return above.Any(file => HoldsSchema(file, scripts)) ? null : scripts[0];
+            return folder.TopScripts.Any(file => MigrationNames.IsNumbered(file.Name)) ? null : migration;
         }
 
-        var hasNumberedTop = folder.TopScripts.Any(file => MigrationNames.IsNumbered(file.Name));
-        if (hasNumberedTop || folder.TopScripts.Any(file => HoldsSchema(file, scripts)))
-        {
-            return null;
-        }
-
-        return scripts.Find(file => !MigrationNames.IsSideFolder(file.Parent));
+        var above = folder.Files.Where(file => file is { IsSql: true, Depth: 1 } && !FlywayCallbacks.IsCallback(file));
+        return scripts[0].Depth > 1 && above.Any(file => !UndoScripts.IsUndo(folder, file)) ? migration : scripts[0];
     }
 
     /// <summary>Evolve and users of DbUp have the same names for versions, but no callbacks, baselines or Java migrations.</summary>
@@ -55,24 +50,21 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
             {
                 folder.Skip(file.File, UndoScripts.Reason);
             }
-            else if (!folder.IsToolNamed && file.Prefix == "V" && file.File.IsSql && UndoScripts.IsUndo(folder, file.File))
-            {
-                folder.SkipWithWarning(file.File, $"{UndoScripts.Reason}, but has the name of a version");
-            }
             else
             {
                 migrations.Add(file);
             }
         }
 
+        var versions = migrations.FindAll(file => file.Prefix == "V");
+        folder.Doubt(
+            versions.Select(file => file.File).Where(file => file.IsSql && UndoScripts.IsUndo(folder, file)),
+            "named like a version, but may undo a migration");
+        ReportRepeatedVersions(folder, versions);
         callbacks.RunBeforeAll();
-        foreach (var location in FindLocations(folder, migrations))
-        {
-            RunLocation(folder, location, callbacks);
-        }
-
+        Run(folder, migrations, callbacks);
         callbacks.RunAfterAll();
-        FlywayPlaceholders.Settle(folder);
+        ApplyConfiguration(folder);
     }
 
     public override IEnumerable<KeyValuePair<string, string>> FindOwnValues(FolderFile file) =>
@@ -80,7 +72,12 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
 
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source)
     {
-        var text = FlywayPlaceholders.Replace(source);
+        var text = source.Settings switch
+        {
+            { DisablesPlaceholders: true } => source.Text,
+            { KeepsUnknownPlaceholders: true } => source.ReplaceKnown(source.Text, Placeholder()),
+            _ => source.ReplaceAll(source.Text, Placeholder()),
+        };
         if (!source.Settings.IsToolNamed && !source.Settings.DisablesTransaction && EvolveWithoutTransaction().IsMatch(text))
         {
             return [new(text, ScriptTransaction.IfNeeded)];
@@ -89,63 +86,40 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
         return [CreatePart(text, source.Settings.DisablesTransaction)];
     }
 
-    /// <summary>Whether a script such as <c>schema.sql</c> cannot run together with the versions, and so must stand for them.</summary>
-    private static bool HoldsSchema(FolderFile script, List<FolderFile> versions)
+    private static void ReportRepeatedVersions(FolderListing folder, List<FlywayFile> versions)
     {
-        var outline = script.Outline;
-        if (FlywayCallbacks.IsCallback(script) || UndoScripts.MayUndo(script) || outline.ChangesSchemas)
+        const string Violation = "the same version, which Flyway does not allow";
+        foreach (var files in versions.GroupBy(file => file.Version, file => file.File).Where(files => files.Skip(1).Any()))
         {
-            return false;
+            var subfolders = files.Select(file => file.Parent).Distinct().ToList();
+            var advice = subfolders.Count > 1 ? ". If a subfolder is a location of its own, pass its path instead" : "";
+            folder.ReportViolation([.. files], Violation + advice);
         }
-
-        var runsAfterVersions = script.Depth == 0
-            ? string.CompareOrdinal(script.Name, "V") > 0
-            : string.CompareOrdinal(script.Parent, versions[0].Parent) > 0;
-        if (!runsAfterVersions)
-        {
-            return CreationConflicts.Find([script, .. SortByVersion(versions)]).Exists(conflict => conflict.Earlier == script);
-        }
-
-        var created = versions.SelectMany(file => file.Outline.CreatedTables);
-        var dropped = versions.Append(script).SelectMany(file => file.Outline.Dropped);
-        var missing = versions.SelectMany(file => file.Outline.Used).Except(versions.SelectMany(file => file.Outline.Created));
-        return outline.NewTables.Overlaps(created.Except(dropped)) || outline.CreatedTables.Overlaps(missing);
     }
 
-    private static IEnumerable<FolderFile> SortByVersion(List<FolderFile> files) => files.Select(FlywayFile.Parse).OfType<FlywayFile>()
-        .OrderBy(file => file.Prefix == "R").ThenBy(file => file.Version, StringComparer.Ordinal).Select(file => file.File);
-
-    /// <summary>Flyway allows each version once. A folder that repeats one in another subfolder cannot be one location.</summary>
-    private static List<List<FlywayFile>> FindLocations(FolderListing folder, List<FlywayFile> migrations)
+    /// <summary>Leaves <c>${name}</c> as it is if the folder's configuration turns placeholders off, or has another prefix.</summary>
+    private static void ApplyConfiguration(FolderListing folder)
     {
-        var repeated = migrations.Where(file => file.Prefix == "V").GroupBy(file => file.Version, file => file.File)
-            .Where(version => version.Skip(1).Any()).ToList();
-        if (repeated.Count == 0)
+        var configuration = FlywayFile.FindConfiguration(folder)?.Text ?? "";
+        var isOff = ReplacementOff().IsMatch(configuration);
+        var prefix = OtherPrefix().Match(configuration).Groups["prefix"].Value;
+        if (!isOff && prefix.Length == 0)
         {
-            return [migrations];
+            return;
         }
 
-        folder.ReportViolation($"{string.Join(" and ", repeated[0])} have the same version, which Flyway does not allow in one location.");
-        if (repeated.TrueForAll(version => version.DistinctBy(file => file.Parent).Count() == 1))
+        for (var index = 0; index < folder.Steps.Count; index++)
         {
-            return [migrations];
+            var (file, settings) = folder.Steps[index];
+            folder.Steps[index] = new FolderStep(file, settings with { KeepsUnknownPlaceholders = true });
+            if (!isOff && !settings.DisablesPlaceholders && file.Text.Contains(prefix, StringComparison.Ordinal))
+            {
+                folder.Refuse(file, $"{file} has a placeholder with the prefix {prefix}. Run Flyway itself with SqlMigration.FromCode.");
+            }
         }
-
-        if (migrations.Exists(file => file.Prefix == "V" && file.File.Depth == 0))
-        {
-            migrations.FindAll(file => file.File.Depth > 0).ForEach(file => folder.Skip(file.File, "in another location"));
-            return [migrations.FindAll(file => file.File.Depth == 0)];
-        }
-
-        return
-        [
-            .. migrations.GroupBy(file => file.File.Parent).OrderBy(location => location.Key.Length == 0)
-                .ThenBy(location => MigrationNames.GetNaturalKey(location.Key), StringComparer.Ordinal)
-                .Select(location => location.ToList()),
-        ];
     }
 
-    private static void RunLocation(FolderListing folder, List<FlywayFile> files, FlywayCallbacks callbacks)
+    private static void Run(FolderListing folder, List<FlywayFile> files, FlywayCallbacks callbacks)
     {
         var versioned = files.Where(file => file.Prefix != "R").OrderBy(file => file.Version, StringComparer.Ordinal).ToList();
         var baseline = versioned.FindLast(file => file.Prefix == "B");
@@ -174,4 +148,14 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
 
     [GeneratedRegex(@"\A\s*--.*\bevolve-tx-off\b", ScriptText.MarkerOptions)]
     private static partial Regex EvolveWithoutTransaction();
+
+    /// <summary>A name has no quotes or commas, so JSON in a dollar quote, such as <c>$${"a": 1}$$</c>, is no placeholder.</summary>
+    [GeneratedRegex(@"\$\{(?<name>[^}\n""',]{1,200})\}")]
+    private static partial Regex Placeholder();
+
+    [GeneratedRegex(@"^[ \t]*(flyway\.)?placeholderReplacement[ \t]*=[ \t]*false", ScriptText.MarkerOptions)]
+    private static partial Regex ReplacementOff();
+
+    [GeneratedRegex(@"^[ \t]*(flyway\.)?placeholderPrefix[ \t]*=[ \t""']*(?!\$\{)(?<prefix>[^\s""']+)", ScriptText.MarkerOptions)]
+    private static partial Regex OtherPrefix();
 }

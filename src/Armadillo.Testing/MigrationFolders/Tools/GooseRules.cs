@@ -34,10 +34,6 @@ internal sealed partial class GooseRules() : ToolRules(MigrationTool.Goose, "goo
         }
     }
 
-    public override IEnumerable<string> FindWarnings(FolderFile file, IReadOnlyDictionary<string, string> values) =>
-        GooseVariables.FindNamesWithoutDefault(RemoveDown(file.Text)).Where(name => !values.ContainsKey(name))
-            .Select(name => $"{file} uses the variable {name}, which has no value. As in goose, it is replaced with nothing.");
-
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source) =>
         [CreatePart(GooseVariables.Expand(RemoveDown(source.Text), source), NoTransaction().IsMatch(source.Text))];
 

@@ -9,10 +9,7 @@ internal static partial class GooseVariables
 {
     public static IEnumerable<string> FindNames(string text) => FindVariables(text).Select(match => match.Groups["name"].Value).Distinct();
 
-    public static IEnumerable<string> FindNamesWithoutDefault(string text) => FindVariables(text)
-        .Where(match => !match.Groups["operator"].Success).Select(match => match.Groups["name"].Value).Distinct();
-
-    /// <exception cref="InvalidDataException">A required variable has no value, or an expression is not supported.</exception>
+    /// <exception cref="InvalidDataException">A variable has neither a value nor a default, or an expression is not supported.</exception>
     public static string Expand(string text, ScriptSource source) => Region().Replace(
         text, region => Expression().Replace(region.Value, match => Evaluate(match, source, text, region.Index + match.Index)));
 
@@ -43,7 +40,7 @@ internal static partial class GooseVariables
         {
             case ":-":
                 return string.IsNullOrEmpty(value) ? operand : value;
-            case "?" or ":?" when value is null:
+            case "" or "?" or ":?" when value is null:
                 var call = source.Call.With(MigrationTool.Goose, name);
                 throw ScriptText.CreateProblem(text, position, $"{match.Value} has no value. Set the variable, or give one: {call}.");
             default:

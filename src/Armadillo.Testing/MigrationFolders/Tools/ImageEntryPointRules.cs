@@ -10,6 +10,8 @@ internal sealed partial class ImageEntryPointRules() : ToolRules(MigrationTool.I
     public override FolderFile? FindEvidence(FolderListing folder) =>
         folder.Directory.Name == "docker-entrypoint-initdb.d" ? folder.TopScripts.FirstOrDefault() : null;
 
+    public override bool IsProven(FolderListing folder) => FindEvidence(folder) is not null;
+
     public override void Select(FolderListing folder)
     {
         foreach (var file in FindTopFiles(folder, UnsupportedName()))
@@ -17,7 +19,7 @@ internal sealed partial class ImageEntryPointRules() : ToolRules(MigrationTool.I
             folder.ReportUnsupported(file);
         }
 
-        var scripts = folder.TopFiles.Where(file => file.IsSql || file.IsCompressedSql);
+        var scripts = folder.TopFiles.Where(file => file.IsAnySql);
         RunInOrder(folder, scripts.Where(file => folder.IsToolNamed || !UndoScripts.IsUndo(folder, file)));
     }
 

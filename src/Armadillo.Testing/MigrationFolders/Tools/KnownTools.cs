@@ -26,7 +26,7 @@ internal static class KnownTools
     public static ToolRules RecognizeScript(string text) =>
         Array.Find(_byMarkers, rules => rules.HasMarkers(text)) ?? Get(MigrationTool.Numbered);
 
-    /// <summary>Returns the tool of a folder. A folder with the names of two tools gets a warning.</summary>
+    /// <summary>Returns the tool of a folder. A folder with the names of two tools is in doubt.</summary>
     public static ToolRules Recognize(FolderListing folder)
     {
         var named = FindEvidence(folder, [.. _bySubfolders, .. _byName]);
@@ -47,11 +47,8 @@ internal static class KnownTools
         if (named.Count > 1)
         {
             named = [.. named.OrderBy(evidence => !evidence.Rules.IsProven(folder)).ThenBy(evidence => evidence.File.Depth)];
-            var files = named.Select(evidence => $"{evidence.File} is named for {evidence.Rules.Name}");
-            var calls = named.Select(evidence => folder.Call.With(evidence.Rules.Tool));
-            folder.Warnings.Add(
-                $"{string.Join(", and ", files)}. The rules of {named[0].Rules.Name} apply. "
-                + $"Say which tool reads the folder: {string.Join(" or ", calls)}.");
+            named.ForEach(evidence => folder.Doubt([evidence.File], $"named for {evidence.Rules.Name}"));
+            folder.RivalTools.AddRange(named.Skip(1).Select(evidence => evidence.Rules.Tool));
         }
 
         if (named.Count > 0)

@@ -7,6 +7,8 @@ namespace Armadillo.Testing.MigrationFolders.Tools;
 /// <remarks>See AbstractFormattedChangeLogParser in https://github.com/liquibase/liquibase.</remarks>
 internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquibase, "Liquibase")
 {
+    private const string Remedy = "Run Liquibase itself with SqlMigration.FromCode.";
+
     public override bool HasSections => true;
 
     public override bool HasPlaceholders => true;
@@ -22,8 +24,7 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
     {
         foreach (var file in FindChangelogs(folder))
         {
-            folder.Skip(file, "a changelog that is not SQL");
-            folder.Warnings.Add($"{file} is not read. Only the SQL files run, in the order of their names.");
+            folder.Refuse(file, $"{file} is a changelog that is not SQL, and cannot be read here. {Remedy}");
         }
 
         new NumberedSelection(folder, Defaults).Select();
@@ -41,26 +42,21 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
     public override IEnumerable<KeyValuePair<string, string>> FindOwnValues(FolderFile file) => Property().Matches(file.Text)
         .Select(match => KeyValuePair.Create(match.Groups["name"].Value, match.Groups["value"].Value));
 
-    public override IEnumerable<string> FindWarnings(FolderFile file, IReadOnlyDictionary<string, string> values)
+    public override void Check(FolderListing folder, FolderFile file)
     {
         if (Condition().IsMatch(file.Text))
         {
-            yield return $"{file} has preconditions or 'dbms', which are not evaluated. Its changesets run in any case.";
+            folder.Refuse(file, $"{file} has preconditions or 'dbms', which cannot be evaluated here. {Remedy}");
         }
 
         if (Include().IsMatch(file.Text))
         {
-            yield return $"{file} includes other changelogs, which is not followed. The SQL files run in the order of their names.";
+            folder.Refuse(file, $"{file} includes other changelogs, which cannot be followed here. {Remedy}");
         }
 
         if (ScriptText.FindCode(file.Text) < FindFirstChangeset(file.Text))
         {
-            yield return $"{file} has statements before its first changeset. As in {Name}, they do not run.";
-        }
-
-        foreach (var match in Parameter().Matches(file.Text).Where(match => !values.ContainsKey(match.Groups["name"].Value)))
-        {
-            yield return $"{file} uses {match.Value}, which has no value. As in {Name}, it stays as it is.";
+            folder.Doubt([file], $"statements before the first changeset, which {Name} leaves out");
         }
     }
 
@@ -71,7 +67,7 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
             throw ScriptText.CreateProblem(source.Text, count.Index, "write ignoreLines:start and ignoreLines:end in place of a number.");
         }
 
-        var text = source.ReplaceKnown(IgnoredLines().Replace(source.Text, lines => ScriptText.Blank(lines.Value)), Parameter());
+        var text = source.ReplaceAll(IgnoredLines().Replace(source.Text, lines => ScriptText.Blank(lines.Value)), Parameter());
         var start = FindFirstChangeset(text);
         return [.. ScriptText.SplitBefore(ScriptText.Blank(text[..start]) + text[start..], Changeset()).Select(ReadChangeset)];
     }
@@ -79,7 +75,8 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
     /// <summary>A file without changesets is plain SQL, all of which runs.</summary>
     private static int FindFirstChangeset(string text) => Header().IsMatch(text) ? Changeset().Match(text).Index : 0;
 
-    private static IEnumerable<FolderFile> FindChangelogs(FolderListing folder) => folder.TopFiles
+    private static IEnumerable<FolderFile> FindChangelogs(FolderListing folder) => folder.Files
+        .Where(file => !MigrationNames.IsSideFolder(file.Parent))
         .Where(file => ChangelogName().IsMatch(file.Name) && file.Text.Contains("databaseChangeLog", StringComparison.Ordinal));
 
     private static ScriptPart ReadChangeset(string text)

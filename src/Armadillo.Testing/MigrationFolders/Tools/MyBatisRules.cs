@@ -3,7 +3,7 @@ using Armadillo.Testing.MigrationFolders.Reading;
 
 namespace Armadillo.Testing.MigrationFolders.Tools;
 
-/// <summary>MyBatis Migrations runs numbered files in text order, up to <c>-- //@UNDO</c>. An unknown <c>${name}</c> stays.</summary>
+/// <summary>MyBatis Migrations runs numbered files in text order, up to <c>-- //@UNDO</c>.</summary>
 /// <remarks>See FileMigrationLoader, MigrationReader and VariableReplacer in https://github.com/mybatis/migrations.</remarks>
 internal sealed partial class MyBatisRules() : ToolRules(MigrationTool.MyBatis, "MyBatis Migrations")
 {
@@ -17,7 +17,7 @@ internal sealed partial class MyBatisRules() : ToolRules(MigrationTool.MyBatis, 
     {
         if (folder.Find("bootstrap.sql") is { } bootstrap && ScriptText.FindCode(bootstrap.Text) < bootstrap.Text.Length)
         {
-            folder.SkipWithWarning(bootstrap, "only 'migrate bootstrap' runs it, before all migrations");
+            folder.SkipInDoubt(bootstrap, "only 'migrate bootstrap' runs it, before all migrations");
         }
 
         foreach (var file in FindTopFiles(folder, SpecialName()))
@@ -30,12 +30,8 @@ internal sealed partial class MyBatisRules() : ToolRules(MigrationTool.MyBatis, 
 
     public override IEnumerable<KeyValuePair<string, string>> FindOwnValues(FolderFile file) => [new("changelog", "CHANGELOG")];
 
-    public override IEnumerable<string> FindWarnings(FolderFile file, IReadOnlyDictionary<string, string> values) =>
-        Variable().Matches(DownSections.Remove(file.Text, Undo())).Where(match => !values.ContainsKey(match.Groups["name"].Value))
-            .Select(match => $"{file} uses {match.Value}, which has no value. As in {Name}, it stays as it is.");
-
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source) =>
-        [CreatePart(source.ReplaceKnown(DownSections.Remove(source.Text, Undo()), Variable()), disablesTransaction: false)];
+        [CreatePart(source.ReplaceAll(DownSections.Remove(source.Text, Undo()), Variable()), disablesTransaction: false)];
 
     [GeneratedRegex(@"^[0-9]+(_.*)?\.sql$", MigrationNames.Options)]
     private static partial Regex FileName();

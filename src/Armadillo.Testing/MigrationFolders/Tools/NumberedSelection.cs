@@ -5,7 +5,7 @@ namespace Armadillo.Testing.MigrationFolders.Tools;
 
 /// <summary>
 /// Selects files by the numbers in their names. A directory without scripts stands for its subfolders. Where the tools that share this
-/// layout would disagree, a warning says what was chosen.
+/// layout would disagree, the files are in doubt.
 /// </summary>
 internal sealed partial class NumberedSelection(FolderListing folder, ScriptSettings settings)
 {
@@ -27,7 +27,9 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
 
         var subfolders = nested.GroupBy(file => file.RelativePath.Split('/')[depth])
             .OrderBy(subfolder => MigrationNames.GetNaturalKey(subfolder.Key), StringComparer.Ordinal).ToList();
-        foreach (var subfolder in MixedDates.Sort(folder, subfolders, group => group.Key, group => group))
+        var withScripts = subfolders.Where(subfolder => subfolder.Any(IsMigration));
+        DoubtMixedDates(withScripts, subfolder => subfolder.Key, subfolder => subfolder.Where(IsMigration));
+        foreach (var subfolder in subfolders)
         {
             if (UndoScripts.IsUndoFolder(subfolder.Key))
             {
@@ -70,7 +72,7 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
     private List<FolderFile> FindScripts(List<FolderFile> files)
     {
         var scripts = new List<FolderFile>();
-        foreach (var file in files.Where(file => file.IsSql || file.IsCompressedSql))
+        foreach (var file in files.Where(file => file.IsAnySql))
         {
             if (UndoScripts.IsUndo(folder, file))
             {
@@ -109,41 +111,26 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
             return false;
         }
 
-        if (folder.IsToolNamed)
-        {
-            return numbers.Count == 0;
-        }
-
-        // A backup or a loose script without tables must not hide the subfolders that create the schema.
-        var isFolderPerMigration = MigrationNames.IsNumbered(rival.RelativePath.Split('/')[depth]);
-        var tables = nested.Where(file => file.IsSql).SelectMany(file => file.Outline.CreatedTables).ToHashSet();
-        var plainScripts = scripts.FindAll(file => file.IsSql);
-
-        // A seed beside migrations/ may be read by a call of its own, after another call has read that subfolder.
-        var isLoose = tables.Count > 0 && !plainScripts.Exists(file => TableCreation().IsMatch(file.Text))
-            && (isFolderPerMigration || !plainScripts.Exists(file => tables.Any(file.Outline.Mentions)));
-        var yields = plainScripts.Count == 0 || (numbers.Count == 0 && isLoose);
-        var preparations = plainScripts.FindAll(file => yields && file.Outline.Prepares);
-        folder.StrayCandidates.AddRange(preparations);
-        var skipped = yields ? [.. scripts.Except(preparations)] : nested.FindAll(file => file.IsSql);
-        skipped.ForEach(file => folder.Skip(file, yields ? "beside the subfolders that run" : "below the scripts that run"));
-        if (skipped.Count > 0)
-        {
-            WarnAboutSubfolders(skipped, hasNumberedScripts: numbers.Count > 0);
-        }
-
-        return yields;
+        const string Reason = "there are scripts both beside the subfolders and in them";
+        var isYielding = numbers.Count == 0;
+        folder.Doubt(isYielding ? scripts : [], Reason);
+        folder.Doubt(nested.Where(file => file == rival || (IsMigration(file) && !MigrationNames.IsSideFolder(file.Parent))), Reason);
+        return isYielding;
     }
 
-    private void WarnAboutSubfolders(List<FolderFile> skipped, bool hasNumberedScripts)
+    private bool IsMigration(FolderFile file) => file.IsAnySql && !UndoScripts.IsUndo(folder, file);
+
+    /// <summary>Finds dates of different lengths. As a number, 20250630 comes before 20250105120000. As text, it comes after it.</summary>
+    private void DoubtMixedDates<T>(IEnumerable<T> byNumber, Func<T, string> getName, Func<T, IEnumerable<FolderFile>> getFiles)
+        where T : class
     {
-        var choices = hasNumberedScripts
-            ? $"For only the files beside the subfolders, write {folder.Call.With(MigrationTool.Numbered)}."
-            : $"For only the subfolders, write {folder.Call.With(MigrationTool.Numbered)}. "
-                + $"For only the files beside them, in text order, write {folder.Call.With(MigrationTool.ImageEntryPoint)}.";
-        folder.Warnings.Add(
-            $"there are scripts both beside the subfolders and in them, and these are skipped: {MigrationNames.Join(skipped)}. {choices} "
-            + $"For all, in the text order of their paths, write {folder.Call.With(MigrationTool.DbUpWithSubfolders)}.");
+        var dated = byNumber.Where(item => Date().IsMatch(getName(item))).ToList();
+        var byText = dated.OrderBy(GetDate, StringComparer.Ordinal).ToList();
+        folder.Doubt(
+            dated.Where((item, index) => item != byText[index]).SelectMany(getFiles),
+            "dates of different lengths, on whose order tools disagree");
+
+        string GetDate(T item) => $"{Date().Match(getName(item)).Value.Replace("-", "", StringComparison.Ordinal)}_";
     }
 
     /// <summary>Whether a file in a subfolder is numbered like a further migration, and not like a copy or a helper.</summary>
@@ -163,7 +150,7 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
     private void RunScripts(List<FolderFile> scripts)
     {
         var numbered = scripts.FindAll(file => MigrationNames.IsNumbered(file.Name));
-        numbered = MixedDates.Sort(folder, numbered, file => file.Name, file => [file]);
+        DoubtMixedDates(numbered, file => file.Name, file => [file]);
         var versions = numbered.Where(file => !UndoScripts.MayUndo(file))
             .Select(file => MigrationNames.GetVersion(file.Name)).ToHashSet(StringComparer.Ordinal);
         foreach (var file in numbered.Count > 0 ? numbered : scripts)
@@ -172,40 +159,17 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
             {
                 folder.Run(file, settings);
             }
-            else if (folder.IsToolNamed)
-            {
-                folder.Skip(file, UndoScripts.Reason);
-            }
-            else if (UndoScripts.UndoesItsVersion(folder, file))
-            {
-                folder.Skip(file, UndoScripts.Reason);
-                folder.Warnings.Add(
-                    $"{file} is skipped, because it seems to undo the migration with the same number. To confirm that, write "
-                    + $"{folder.Call.With(MigrationTool.Numbered)}. To run it, give it a number of its own.");
-            }
             else
             {
-                folder.Run(file, settings);
-                folder.Warnings.Add(
-                    $"{file} runs, but may undo the migration with the same number. To skip it, write "
-                    + $"{folder.Call.With(MigrationTool.Numbered)}. Otherwise, give it a number of its own.");
+                folder.SkipInDoubt(file, "may undo the migration with the same number");
             }
         }
 
-        foreach (var file in scripts.Where(file => folder.IsOpen(file) && file.IsCompressedSql && !folder.IsToolNamed))
-        {
-            folder.Skip(file, "may be a backup");
-            folder.Warnings.Add(
-                $"{file} is skipped, because it has no number and may be a backup. To confirm that, write "
-                + $"{folder.Call.With(MigrationTool.Numbered)}. To run it, write {folder.Call.With(MigrationTool.ImageEntryPoint)}.");
-        }
-
-        folder.StrayCandidates.AddRange(scripts.Where(folder.IsOpen));
+        folder.Doubt(scripts.Where(folder.IsOpen), "not among the numbered files");
     }
 
-    /// <summary>Unlike the outline, this sees into the blocks of an idempotent script.</summary>
-    [GeneratedRegex(@"\bCREATE(?<!--.*)\s+(UNLOGGED\s+|OR\s+REPLACE\s+)?TABLE\b", MigrationNames.Options)]
-    private static partial Regex TableCreation();
+    [GeneratedRegex("^(19|20)[0-9]{2}((0[1-9]|1[0-2])[0-3][0-9]+|-[01][0-9]-[0-3][0-9])", RegexOptions.ExplicitCapture)]
+    private static partial Regex Date();
 
     [GeneratedRegex(@"([._-]up)?\.sql$", MigrationNames.Options)]
     private static partial Regex SqlEnding();

@@ -10,9 +10,6 @@ internal sealed partial class SupabaseRules() : ToolRules(MigrationTool.Supabase
     /// <summary>Until this version, the CLI wrote the platform's own schema into a first file named "init".</summary>
     private const long FirstOwnInitVersion = 20211209000000;
 
-    public static bool RunsAll(List<FolderFile> files) =>
-        files.TrueForAll(file => file.Depth == 0 && FileName().IsMatch(file.Name) && !IsPlatformSchema(file));
-
     public override FolderFile? FindEvidence(FolderListing folder)
     {
         var isInProject = string.Equals(folder.Directory.Parent?.Name, "supabase", StringComparison.OrdinalIgnoreCase);
@@ -23,18 +20,12 @@ internal sealed partial class SupabaseRules() : ToolRules(MigrationTool.Supabase
     {
         if (folder.TopFiles.FirstOrDefault() is { } first && IsPlatformSchema(first))
         {
-            folder.SkipWithWarning(first, "Supabase skips a first migration named init from before 2021-12-09");
+            folder.SkipInDoubt(first, "Supabase skips a first migration named init from before 2021-12-09");
         }
 
-        if (!folder.IsToolNamed)
-        {
-            foreach (var file in FindTopFiles(folder, FileName()).Where(file => UndoScripts.IsUndo(folder, file)))
-            {
-                folder.SkipWithWarning(file, $"{UndoScripts.Reason}, but Supabase itself would run it");
-            }
-        }
-
-        RunInOrder(folder, FindTopFiles(folder, FileName()));
+        var files = FindTopFiles(folder, FileName()).ToList();
+        folder.Doubt(files.Where(file => UndoScripts.IsUndo(folder, file)), "may undo a migration, but Supabase runs it");
+        RunInOrder(folder, files);
     }
 
     private static bool IsPlatformSchema(FolderFile file) =>

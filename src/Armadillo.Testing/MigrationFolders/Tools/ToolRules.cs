@@ -39,8 +39,10 @@ internal abstract class ToolRules(MigrationTool tool, string name)
     /// <summary>Returns the values that the tool itself gives to the placeholders of a file. The user's values win.</summary>
     public virtual IEnumerable<KeyValuePair<string, string>> FindOwnValues(FolderFile file) => [];
 
-    /// <summary>Returns what the user should know about the way in which a file runs.</summary>
-    public virtual IEnumerable<string> FindWarnings(FolderFile file, IReadOnlyDictionary<string, string> values) => [];
+    /// <summary>Refuses a selected file that has something which only the tool itself can do.</summary>
+    public virtual void Check(FolderListing folder, FolderFile file)
+    {
+    }
 
     /// <summary>Returns what runs of a file. By default, that is all of it, in a transaction.</summary>
     /// <exception cref="InvalidDataException">The file cannot run. The message begins with the line.</exception>
@@ -102,7 +104,7 @@ internal abstract class ToolRules(MigrationTool tool, string name)
         {
             if (version.Skip(1).Any())
             {
-                folder.ReportViolation($"{string.Join(" and ", version)} have the same version, which {Name} does not allow.");
+                folder.ReportViolation([.. version], $"the same version, which {Name} does not allow");
             }
 
             RunInOrder(folder, version.OrderBy(file => MigrationNames.GetNaturalKey(file.Name), StringComparer.Ordinal));

@@ -120,7 +120,6 @@ public sealed class KitImageTests : ContainerTest
         var definitions = Path.Combine(Directory.CreateDirectory(Root).FullName, "definitions.json");
         await File.WriteAllTextAsync(definitions, """{ "vhosts": [{ "name": "shop" }] }""");
 
-        // The user exists only if the server has read the definitions.
         await UseAsync<TestVirtualHost>(new RabbitMqSpec { Image = Image, DefinitionsFile = definitions }, engine, async virtualHost =>
         {
             await using var connection = await new ConnectionFactory { Uri = new Uri(virtualHost.ConnectionString) }.CreateConnectionAsync();

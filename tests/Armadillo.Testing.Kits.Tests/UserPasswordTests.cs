@@ -35,7 +35,7 @@ public sealed class UserPasswordTests : IAsyncLifetime
         await using var topology = await Starter.StartAsync(new RedisSpec { Arguments = ["--REQUIREPASS", password] });
         var redis = topology.Instances[0];
         await redis.RestartAsync();
-        await using (var client = await ConnectionMultiplexer.ConnectAsync(redis.Access["connectionString"]))
+        await using (var client = await ConnectionMultiplexer.ConnectAsync($"{redis.Access["connectionString"]},allowAdmin=true"))
         {
             Assert.Equal(password, (await client.GetServers()[0].ConfigGetAsync("requirepass"))[0].Value);
         }
@@ -49,9 +49,9 @@ public sealed class UserPasswordTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task RabbitMQ_has_it_in_one_private_file_until_it_ends()
+    public async Task RabbitMQ_has_it_in_no_file()
     {
-        var spec = new RabbitMqSpec { Settings = ["default_pass = top-secret"] }.ToTopologySpec();
+        var spec = new RabbitMqSpec { Settings = ["default_pass = top-secret"] }.ToTopologySpec() with { Seeds = [] };
         await using var topology = await Starter.StartAsync(spec.ReplaceInstance("rabbitmq", server => server with
         {
             // The files are the same, and the server takes seconds to start.
@@ -59,9 +59,6 @@ public sealed class UserPasswordTests : IAsyncLifetime
             Arguments = static _ => ["1000"],
             Readiness = Condition.Launched,
         }));
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Assert.Single(FindFiles("top-secret"))));
-
-        await topology.StopAsync();
 
         Assert.NotEmpty(FindFiles("loopback_users"));
         Assert.Empty(FindFiles("top-secret"));

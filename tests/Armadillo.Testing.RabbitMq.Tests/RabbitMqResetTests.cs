@@ -61,7 +61,7 @@ public sealed class RabbitMqResetTests : IDisposable
         output = await tests.RunAsync(async () =>
         {
             await PublishAsTheUserOfTheDefinitionsAsync(server);
-            await server.RequestAsync("DELETE users/armadillo");
+            await server.RequestAsync("DELETE users/armadillo-admin");
         });
 
         Assert.Contains("slow reset of rabbitmq", output, StringComparison.Ordinal);

@@ -1,4 +1,6 @@
 using System.Text;
+using System.Text.Json.Nodes;
+using Armadillo.Testing.RabbitMq.Specs;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -34,7 +36,7 @@ public sealed class RabbitMqSpecTests : IDisposable
         {
             // The real server takes seconds to say the same.
             Program = "sh",
-            Arguments = static _ => ["-c", "echo 'Server startup complete; 1 plugins started.'; echo ' * rabbitmq_top'; exec sleep 1000"],
+            Arguments = static _ => ["-c", "echo '{started_with_plugins,[rabbitmq_top]}'; exec sleep 1000"],
         });
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
 
@@ -53,6 +55,8 @@ public sealed class RabbitMqSpecTests : IDisposable
         AssertRefused(new() { Plugins = ["a]."] }, "not a valid name");
         AssertRefused(new() { DefinitionsFile = "missing.json" }, Path.Combine(AppContext.BaseDirectory, "missing.json"));
         AssertRefused(new() { DefinitionsFile = _file, Settings = ["definitions.local.path = other.json"] }, "different definitions");
+        AssertRefused(new() { Image = "rabbitmq:4", Settings = ["load_definitions = /of/the/image.json"] }, "There are no definitions at");
+        AssertRefused(new() { Settings = ["definitions.import_backend = https"] }, "set DefinitionsFile");
         AssertRefused(new() { DefinitionsFile = _file, User = "guest" }, "an unknown password");
         AssertRefused(new() { DefinitionsFile = _file, Password = "hidden" }, "another password");
         Assert.NotNull(new RabbitMqSpec { DefinitionsFile = _file, Password = "test12" }.ToTopologySpec());
@@ -92,6 +96,30 @@ public sealed class RabbitMqSpecTests : IDisposable
         {
             Assert.NotNull(spec.ToTopologySpec());
         }
+    }
+
+    [Theory]
+    [InlineData("shop", "sales: ^orders$", "")]
+    [InlineData("other", "billing: ^own, sales: ^own", "administrator")]
+    [NeedsNoServer]
+    public void Only_a_user_that_the_definitions_lack_gets_permissions(string user, string permissions, string tags)
+    {
+        var content = JsonNode.Parse("""
+            {
+              "users": [{ "name": "shop", "password": "secret", "tags": "" }],
+              "vhosts": [{ "name": "billing" }, { "name": "sales" }],
+              "permissions": [{ "user": "shop", "vhost": "sales", "configure": "^orders$", "write": ".*", "read": ".*" }]
+            }
+            """)!.AsObject();
+        var settings = new RabbitMqSettings(new() { User = user, Settings = ["default_permissions.configure = ^own"] });
+        var definitions = new StartupDefinitions(content, settings);
+
+        var complete = definitions.Complete("secret");
+
+        var own = complete["permissions"]!.AsArray().Where(item => $"{item!["user"]}" == user);
+        Assert.Equal(permissions, string.Join(", ", own.Select(item => $"{item!["vhost"]}: {item["configure"]}")));
+        Assert.Equal(tags, $"{complete["users"]!.AsArray().Single(item => $"{item!["name"]}" == user)!["tags"]}");
+        Assert.StartsWith(definitions.VirtualHost, permissions, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Text;
+using System.Text.Json.Nodes;
+using Armadillo.Testing.RabbitMq.Specs;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -9,15 +11,19 @@ namespace Armadillo.Testing.RabbitMq.Tests;
 [ObserveConnections]
 public sealed class Queues : TopologyFixture<RabbitMqSpec>
 {
-    /// <summary>Applications often expect a user of their own.</summary>
-    protected override RabbitMqSpec Configure(RabbitMqSpec spec) =>
-        spec with { Settings = ["default_user = shop", "default_pass=top/secret", "default_vhost = orders"] };
+    /// <summary>Applications often expect a user of their own. The start does not depend on the log.</summary>
+    protected override RabbitMqSpec Configure(RabbitMqSpec spec) => spec with
+    {
+        Settings = ["default_user = shop", "default_pass=top/secret", "default_vhost = orders", "log.console.level = error"],
+    };
 
     protected override async Task OnStartedAsync(CancellationToken cancellationToken)
     {
         await using var connection = await GetServer<RabbitMqServer>().ConnectAsync();
         await using var channel = await connection.OpenChannelAsync();
         await channel.DeclareAsync("orders");
+        await GetServer<RabbitMqServer>()
+            .RequestAsync("PUT permissions/orders/shop {'configure':'^(?!forbidden)','write':'.*','read':'.*'}");
     }
 }
 
@@ -42,6 +48,17 @@ public sealed class RabbitMqTests(TestVirtualHost virtualHost)
         Assert.Equal(1, (await virtualHost.GetQueueLengthsAsync())["orders"]);
         Assert.Equal(text, Encoding.UTF8.GetString((await channel.BasicGetAsync("orders", autoAck: true))!.Body.Span));
     }
+
+    [Fact]
+    public async Task The_user_has_the_same_permissions_as_in_the_virtual_host_of_the_fixture()
+    {
+        await using var connection = await new ConnectionFactory { Uri = new Uri(virtualHost.ConnectionString) }.CreateConnectionAsync();
+        await using var channel = await connection.OpenChannelAsync();
+
+        var refusal = await Assert.ThrowsAsync<OperationInterruptedException>(() => channel.DeclareAsync("forbidden"));
+
+        Assert.Equal(Constants.AccessRefused, refusal.ShutdownReason!.ReplyCode);
+    }
 }
 
 /// <summary>The user, password and virtual host of the settings are those of the server.</summary>
@@ -57,6 +74,19 @@ public sealed class RabbitMqUserTests(RabbitMqServer server)
         Assert.EndsWith("/orders", server.ConnectionString, StringComparison.Ordinal);
         Assert.Equal([new("orders", 0)], await server.GetQueueLengthsAsync());
     }
+
+    [Fact]
+    public async Task An_item_of_the_definitions_that_the_server_refuses_is_named_with_the_reason()
+    {
+        var definitions = JsonNode.Parse(
+            """{ "parameters": [{ "vhost": "orders", "component": "shovel", "name": "mover", "value": {} }] }""");
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => DefinitionImport.RunAsync(server.Api, definitions!.AsObject(), CancellationToken.None));
+
+        Assert.Matches("'mover' among the parameters.*shovel", failure.Message);
+    }
+
     [Fact]
     public async Task A_client_needs_the_password()
     {

@@ -38,6 +38,15 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         await ThrowIfReplacedAsync(cancellationToken).ConfigureAwait(false);
+        if (api.Scope is null)
+        {
+            // Even an administrator needs permissions to delete a queue, and has none in a virtual host that the fixture has created.
+            foreach (var virtualHost in await api.ListAsync(["vhosts"], cancellationToken).ConfigureAwait(false))
+            {
+                await api.GrantAllAsync((string)virtualHost["name"]!, Login.Administrator, cancellationToken).ConfigureAwait(false);
+            }
+        }
+
         _run = Instance.GetLastRun();
         _connections = await ListConnectionsAsync(cancellationToken).ConfigureAwait(false);
         var queues = await ListQueuesAsync(cancellationToken).ConfigureAwait(false);

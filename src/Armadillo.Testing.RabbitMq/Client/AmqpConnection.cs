@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Armadillo.Testing.RabbitMq.Wire;
 using static Armadillo.Testing.RabbitMq.Protocol.AmqpFields;
 
 namespace Armadillo.Testing.RabbitMq.Protocol;
@@ -54,24 +55,32 @@ internal sealed class AmqpConnection : IAsyncDisposable
     public static async Task<AmqpConnection> OpenAsync(
         Instance server, ManagementApi api, string virtualHost, CancellationToken cancellationToken)
     {
-        var user = server.Access["user"];
+        var login = Login.OfKit(server);
         try
         {
-            return await OpenAsync(Login.Of(server), virtualHost, revokeAsync: null, cancellationToken).ConfigureAwait(false);
+            return await OpenAsync(login, virtualHost, revokeAsync: null, cancellationToken).ConfigureAwait(false);
         }
         catch (InvalidOperationException)
         {
             var permissions = await api.ListAsync(["vhosts", virtualHost, "permissions"], cancellationToken).ConfigureAwait(false);
-            if (permissions.Exists(permission => (string?)permission["user"] == user))
+            if (permissions.Exists(permission => (string?)permission["user"] == login.User))
             {
                 throw;
             }
         }
 
-        await api.GrantAllAsync(virtualHost, user, cancellationToken).ConfigureAwait(false);
-        return await OpenAsync(Login.Of(server), virtualHost, RevokeAsync, cancellationToken).ConfigureAwait(false);
+        await api.GrantAllAsync(virtualHost, login.User, cancellationToken).ConfigureAwait(false);
+        return await OpenAsync(login, virtualHost, RevokeAsync, cancellationToken).ConfigureAwait(false);
 
-        Task RevokeAsync() => api.DeleteAsync(["permissions", virtualHost, user], cancellationToken);
+        Task RevokeAsync() => api.DeleteAsync(["permissions", virtualHost, login.User], cancellationToken);
+    }
+
+    /// <summary>Reads the version from the greeting of a server; null if it names none.</summary>
+    public static async Task<Version?> ReadVersionAsync(Uri endpoint, CancellationToken cancellationToken)
+    {
+        var connection = new AmqpConnection();
+        using var client = connection._client;
+        return BrokerGreeting.FindVersion(await connection.GreetAsync(endpoint, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Connects to a virtual host in which the user has permissions.</summary>
@@ -182,11 +191,16 @@ internal sealed class AmqpConnection : IAsyncDisposable
         }
     }
 
+    private async Task<byte[]> GreetAsync(Uri endpoint, CancellationToken cancellationToken)
+    {
+        await _client.ConnectAsync(endpoint.IdnHost, endpoint.Port, cancellationToken).ConfigureAwait(false);
+        await _client.GetStream().WriteAsync((byte[])[.. "AMQP"u8, 0, 0, 9, 1], cancellationToken).ConfigureAwait(false);
+        return await ReadFrameAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     private async Task ConnectAsync(Login server, string virtualHost, CancellationToken cancellationToken)
     {
-        await _client.ConnectAsync(server.Endpoint.IdnHost, server.Endpoint.Port, cancellationToken).ConfigureAwait(false);
-        await _client.GetStream().WriteAsync((byte[])[.. "AMQP"u8, 0, 0, 9, 1], cancellationToken).ConfigureAwait(false);
-        await ReadFrameAsync(cancellationToken).ConfigureAwait(false);
+        await GreetAsync(server.Endpoint, cancellationToken).ConfigureAwait(false);
         var credentials = LongString($"\0{server.User}\0{server.Password}");
         byte[] login = [.. Long(0), .. ShortString("PLAIN"), .. credentials, .. ShortString("en_US")];
         var (_, tuning) = (await CallAsync(Method.ConnectionStartOk, login, cancellationToken).ConfigureAwait(false))!.Value;

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.RabbitMq.Protocol;
+using Armadillo.Testing.RabbitMq.Specs;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.RabbitMq.Existing;
@@ -203,7 +204,7 @@ internal sealed class RabbitMqLease : IServerLease
         if (request.Definitions is { } definitions)
         {
             DefinitionLinks.ThrowIfOutside(definitions, _virtualHost);
-            await Api.PostAsync(Api.GetScopedPath("definitions"), definitions, cancellationToken).ConfigureAwait(false);
+            await DefinitionImport.RunAsync(Api, definitions, cancellationToken).ConfigureAwait(false);
         }
 
         Login Rename(string name) => new(_user.Endpoint, _user.ManagementUrl, name, _user.Password);

@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Globalization;
+using System.Net.Sockets;
 using System.Text;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Injection;
+using Armadillo.Testing.RabbitMq.Protocol;
 using Armadillo.Testing.RabbitMq.Wire;
 using static Armadillo.Testing.RabbitMq.Wire.AmqpFrames;
 
@@ -33,19 +35,38 @@ internal sealed class ClosingError(string name, int code, Func<int, RequestState
     /// <summary>What AMQP calls hard errors.</summary>
     private bool ClosesConnection => code is 320 or 402 or >= 500;
 
-    /// <summary>See https://github.com/rabbitmq/rabbitmq-server/releases/tag/v4.3.7.</summary>
-    public override string? FindWarning(ErrorSite site) =>
-        IsConsumerTimeout && site.Reader is AmqpReader { BrokerVersion: { } version } && version >= new Version(4, 3)
-            ? $"the injected {this} closes the channel, as RabbitMQ does up to 4.2, but this is {version}. Its classic queues never time "
-                + "out, and by default a quorum queue cancels the consumer and keeps the channel open. To test that, use "
-                + "SetAsync(Requests.Acknowledging(queue), RabbitMqErrors.ConsumerCancelled.Once())."
-            : null;
+    public override async Task PrepareAsync(
+        IWireProtocol protocol, Uri endpoint, IReadOnlyDictionary<string, string> access, CancellationToken cancellationToken)
+    {
+        if (!IsConsumerTimeout)
+        {
+            return;
+        }
+
+        try
+        {
+            var version = await AmqpConnection.ReadVersionAsync(endpoint, cancellationToken).ConfigureAwait(false);
+            if (FindObstacle(version) is { } obstacle)
+            {
+                throw new TestSkippedException(obstacle);
+            }
+        }
+        catch (Exception e) when (e is IOException or SocketException)
+        {
+            // The server is down, so the greeting of a later connection decides.
+        }
+    }
 
     protected override bool CanRespondTo(ErrorSite site) =>
         site.Statement.Roles.HasFlag(OnlyAt) && (!ComesDuringWork || site.Request is AwaitedAcknowledgement);
 
     protected override ErrorInjection Inject(ErrorSite site, AmqpChannel channel)
     {
+        if (IsConsumerTimeout && FindObstacle(((AmqpReader)site.Reader).BrokerVersion) is { } obstacle)
+        {
+            throw new NotSupportedException(obstacle);
+        }
+
         var text = getText(channel.Number, site.Statement);
         var cause = NamesMethod ? GetMethod(site.Bytes.Span) : AmqpMethod.None;
         if (channel.Number == 0)
@@ -62,6 +83,12 @@ internal sealed class ClosingError(string name, int code, Func<int, RequestState
         var rejection = ComposeRejection(channel.Number, UnknownTag, isMultiple: false, requeues: true);
         return new Closure(rejection, UnknownTag.ToString(CultureInfo.InvariantCulture), ComposeClose(channel.Number, code, text, cause));
     }
+
+    /// <summary>See https://github.com/rabbitmq/rabbitmq-server/releases/tag/v4.3.7.</summary>
+    private static string? FindObstacle(Version? version) => version >= new Version(4, 3)
+        ? $"RabbitMQ {version} closes no channel at a consumer timeout. Its classic queues never time out, and by default a quorum queue "
+            + "cancels the consumer. To test that, use SetAsync(Requests.Acknowledging(queue), RabbitMqErrors.ConsumerCancelled.Once())."
+        : null;
 
     /// <summary>Breaks a rule of the protocol, so that the broker really closes, and replaces its reason.</summary>
     /// <param name="violation">What the broker gets.</param>

@@ -20,7 +20,7 @@ public static class RabbitMqErrors
     /// <see cref="Requests.Acknowledging"/>.
     /// </summary>
     /// <remarks>
-    /// RabbitMQ does that up to 4.2. With a later version the run warns, because its timeout is a <see cref="ConsumerCancelled"/>.
+    /// RabbitMQ does that up to 4.2. A later version skips the test, because its timeout is a <see cref="ConsumerCancelled"/>.
     /// </remarks>
     public static Fail ConsumerTimeout { get; } = Fail.With(new ClosingError("consumer timeout", 406, DescribeTimeout)
     {

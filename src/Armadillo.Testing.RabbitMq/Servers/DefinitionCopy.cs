@@ -28,6 +28,28 @@ internal static class DefinitionCopy
         }
     }
 
+    /// <summary>Gives each user the same permissions in both virtual hosts.</summary>
+    public static async Task CopyPermissionsAsync(ManagementApi api, string source, string target, CancellationToken cancellationToken)
+    {
+        var copy = new JsonObject
+        {
+            ["permissions"] = await ReadAsync("permissions").ConfigureAwait(false),
+            ["topic_permissions"] = await ReadAsync("topic-permissions").ConfigureAwait(false),
+        };
+        await api.PostAsync(["definitions"], copy, cancellationToken).ConfigureAwait(false);
+
+        async Task<JsonNode> ReadAsync(string kind)
+        {
+            var permissions = await api.GetAsync(["vhosts", source, kind], cancellationToken).ConfigureAwait(false);
+            foreach (var permission in permissions.AsArray())
+            {
+                permission!["vhost"] = target;
+            }
+
+            return permissions;
+        }
+    }
+
     private static bool CanCopy(JsonObject item)
     {
         // Their addresses name other virtual hosts, whose messages the copy would move.

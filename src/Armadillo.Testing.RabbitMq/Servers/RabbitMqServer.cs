@@ -22,8 +22,6 @@ namespace Armadillo.Testing.RabbitMq;
 /// <item><description>The reset waits until consumers have acknowledged their messages; it cannot wait for consumers that acknowledge
 /// automatically. A quorum queue reports these numbers every 200 ms, so one with consumers delays each reset until its next
 /// report.</description></item>
-/// <item><description>If the kit's user has no permissions in a virtual host, it is granted them for the duration of the
-/// reset.</description></item>
 /// </list>
 /// </remarks>
 [ExclusiveAccess]
@@ -40,7 +38,7 @@ public sealed class RabbitMqServer : IDisposable, IRecordableResource
         Topology = topology;
         Instance = instance;
         _lease = instance.Plan.Lease as RabbitMqLease;
-        Api = _lease?.Api ?? new ManagementApi(Login.Of(instance));
+        Api = _lease?.Api ?? new ManagementApi(Login.OfKit(instance));
     }
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
@@ -127,7 +125,7 @@ public sealed class RabbitMqServer : IDisposable, IRecordableResource
             return await CreateEmptyVirtualHostAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        await Api.GrantAllAsync(name, Instance.Access["user"], cancellationToken).ConfigureAwait(false);
+        await DefinitionCopy.CopyPermissionsAsync(Api, MainVirtualHost, name, cancellationToken).ConfigureAwait(false);
         return name;
     }
 }

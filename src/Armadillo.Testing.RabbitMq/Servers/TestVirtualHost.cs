@@ -5,8 +5,8 @@ using Armadillo.Testing.Recordings;
 namespace Armadillo.Testing.RabbitMq;
 
 /// <summary>
-/// A virtual host that belongs to one test, with a copy of the fixture's exchanges, queues, bindings and policies, and no messages. Tests
-/// that ask for one run in parallel on the same server.
+/// A virtual host that belongs to one test, with a copy of the fixture's exchanges, queues, bindings, policies and permissions, and no
+/// messages. Tests that ask for one run in parallel on the same server.
 /// </summary>
 public sealed class TestVirtualHost : IRecordableResource
 {

@@ -6,8 +6,8 @@ namespace Armadillo.Testing.RabbitMq.Specs;
 /// <summary>The plugins of a server. Without settings, those that listen would take their well-known ports on all interfaces.</summary>
 internal sealed partial class PluginSet(IReadOnlyList<string> names)
 {
-    /// <summary>The list follows its heading at once.</summary>
-    private static readonly TimeSpan _listTimeout = TimeSpan.FromSeconds(2);
+    /// <summary>Erlang evaluates this when the broker has booted, and prints the result whatever the settings of the log.</summary>
+    public const string ReportArguments = "-eval erlang:display({started_with_plugins,rabbit_plugins:active()})";
 
     /// <summary>The section of each listener's settings, and the plugins that enable it.</summary>
     private static readonly (string Section, string[] Plugins)[] _listeners =
@@ -19,6 +19,8 @@ internal sealed partial class PluginSet(IReadOnlyList<string> names)
         ("web_mqtt", ["rabbitmq_web_mqtt"]),
         ("web_stomp", ["rabbitmq_web_stomp"]),
     ];
+
+    public static Condition AreStarted { get; } = Condition.LogLine(Report());
 
     public IEnumerable<PortSpec> Ports => Sections.Select(section => new PortSpec(GetPortName(section)));
 
@@ -33,14 +35,18 @@ internal sealed partial class PluginSet(IReadOnlyList<string> names)
         : name is "rabbitmq_web_mqtt_examples" or "rabbitmq_web_stomp_examples" ? $"Plugin '{name}' needs a fixed port; leave it out."
         : null).OfType<string>();
 
-    /// <summary>Adds the wait for the list of the plugins that have started.</summary>
-    public Condition AddWait(Condition hasStarted) => names.Count == 0
-        ? hasStarted
-        : hasStarted.Then(Condition.When("it has listed its plugins", IsListCompleteAsync).Within(_listTimeout));
-
-    /// <summary>Returns the step that checks that all plugins run. The server starts without one that it does not have.</summary>
-    public IReadOnlyList<SeedStep> CreateCheck() =>
-        names.Count == 0 ? [] : [new SeedStep("check of the plugins", (servers, token) => CheckAsync(servers[0], token))];
+    /// <summary>Checks that all plugins run. The server starts without one that it does not have.</summary>
+    public async Task CheckAsync(Instance server, CancellationToken cancellationToken)
+    {
+        var path = server.Plan.StandardOutputPath;
+        using var reader = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        var output = await reader.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
+        if (names.Except(Report().Match(output).Groups["names"].Value.Split(',')).ToList() is [_, ..] missing)
+        {
+            throw new InvalidOperationException($"the server does not have {string.Join(", ", missing)}. Correct the name in Plugins, or "
+                + "use an installation or image with that plugin. 'rabbitmq-plugins list' shows the plugins of a server.");
+        }
+    }
 
     /// <summary>Returns the lines of <c>rabbitmq.conf</c> that move the listeners, except those that the spec sets itself.</summary>
     public IEnumerable<string> GetLines(InstanceAllocation server, IEnumerable<string> userLines)
@@ -72,37 +78,6 @@ internal sealed partial class PluginSet(IReadOnlyList<string> names)
     [GeneratedRegex(@"^[a-z][a-zA-Z0-9_]*\z")]
     private static partial Regex PluginName();
 
-    [GeneratedRegex(@" \* (?<name>\w+)")]
-    private static partial Regex ListedPlugin();
-
-    [GeneratedRegex("Server startup complete; (?<count>[0-9]{1,4}) plugins started", RegexOptions.RightToLeft)]
-    private static partial Regex LastHeading();
-
-    private static async Task<string> ReadLogAsync(IInstanceInfo server, CancellationToken cancellationToken)
-    {
-        var path = ((Instance)server).Plan.StandardOutputPath;
-        using var reader = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
-        return await reader.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    private List<string> FindMissing(string log) =>
-        [.. names.Except(ListedPlugin().Matches(log).Select(match => match.Groups["name"].Value))];
-
-    private async ValueTask<(bool IsMet, string Detail)> IsListCompleteAsync(ConditionContext context, CancellationToken cancellationToken)
-    {
-        var log = await ReadLogAsync(context.Target, cancellationToken).ConfigureAwait(false);
-        var missing = FindMissing(log);
-        var isComplete = missing.Count == 0 || (LastHeading().Match(log) is { Success: true } heading && log.EndsWith('\n')
-            && ListedPlugin().Count(log[heading.Index..]) >= int.Parse(heading.Groups["count"].ValueSpan, CultureInfo.InvariantCulture));
-        return (isComplete, isComplete ? "it has" : $"the list lacks {string.Join(", ", missing)}");
-    }
-
-    private async Task CheckAsync(IInstanceInfo server, CancellationToken cancellationToken)
-    {
-        if (FindMissing(await ReadLogAsync(server, cancellationToken).ConfigureAwait(false)) is [_, ..] missing)
-        {
-            throw new InvalidOperationException($"the server does not have {string.Join(", ", missing)}. Correct the name in Plugins, or "
-                + "use an installation or image with that plugin. 'rabbitmq-plugins list' shows the plugins of a server.");
-        }
-    }
+    [GeneratedRegex(@"started_with_plugins,\[(?<names>[\w,]*)\]")]
+    private static partial Regex Report();
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Existing;
 using Armadillo.Testing.RabbitMq.Protocol;
@@ -7,31 +6,21 @@ using Armadillo.Testing.RabbitMq.Wire;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
-/// <summary>Builds the instance of a spec, with its environment and configuration files.</summary>
-internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSettings settings, StartupDefinitions? definitions)
+/// <summary>Builds the topology of a spec. Its server starts with only the kit's administrator, who then imports the rest.</summary>
+internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSettings settings, StartupDefinitions definitions)
 {
     private const string Management = "management";
     private const string Distribution = "distribution";
     private const string PortMapper = "epmd";
     private const string Role = "rabbitmq";
 
+    /// <summary>In a directory of its own. Its words are hidden in reports, unlike those of the other settings.</summary>
+    private const string PasswordFile = "secret-settings/password.conf";
+
     private readonly PluginSet _plugins = new(spec.Plugins);
 
-    private static Condition HasStarted => Condition.LogLine("Server startup complete");
-
-    private string User => definitions?.User ?? settings.User ?? "guest";
-
-    private string VirtualHost => definitions?.VirtualHost ?? settings.VirtualHost ?? "/";
-
-    /// <summary>The password that the test author gave; null when the kit makes one.</summary>
-    private string? UserPassword => definitions?.Password ?? settings.Password;
-
-    /// <summary>Whether the login has characters that <c>rabbitmq.conf</c> of some version reads as syntax, or cannot read.</summary>
-    private bool NeedsErlangTerms => new[] { User, VirtualHost, UserPassword ?? "" }
-        .Any(text => text != text.Trim() || text.Any(c => c is < ' ' or > '~' or '#' or '\'' or '$'));
-
     /// <exception cref="SpecException">The spec is invalid.</exception>
-    public static InstanceSpec Build(RabbitMqSpec spec)
+    public static TopologySpec Build(RabbitMqSpec spec)
     {
         var settings = new RabbitMqSettings(spec);
         if (settings.FindProblems().ToList() is [_, ..] problems)
@@ -39,12 +28,18 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
             throw new SpecException("RabbitMQ", problems);
         }
 
-        var definitions = settings.DefinitionsPath is { } path ? new StartupDefinitions(DefinitionFiles.Read(path), settings) : null;
+        var definitions = new StartupDefinitions(settings.DefinitionsPath is { } path ? DefinitionFiles.Read(path) : [], settings);
         if (spec.ExistingServer is null)
         {
-            definitions?.CheckPassword();
-            definitions?.CheckLinks();
-            return new RabbitMqInstanceBuilder(spec, settings, definitions).BuildServer();
+            definitions.CheckPassword();
+            definitions.CheckLinks();
+            var builder = new RabbitMqInstanceBuilder(spec, settings, definitions);
+            return new TopologySpec
+            {
+                Name = spec.Name,
+                Instances = [builder.BuildServer()],
+                Seeds = [new SeedStep("plugins and definitions", builder.PrepareAsync)],
+            };
         }
 
         var request = new LeaseRequest
@@ -54,13 +49,14 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
             Password = settings.Password,
             VirtualHost = settings.VirtualHost,
             Plugins = spec.Plugins,
-            Definitions = definitions?.ForOneVirtualHost(),
+            Definitions = settings.DefinitionsPath is null ? null : definitions.ForOneVirtualHost(),
         };
-        return InstanceSpec.ForExternal(spec.Name, Role, request.Administrator.Endpoint) with
+        var existing = InstanceSpec.ForExternal(spec.Name, Role, request.Administrator.Endpoint) with
         {
             CreateProtocol = static () => new AmqpProtocol(),
             AcquireLease = (_, token) => RabbitMqLease.AcquireAsync(request, token),
         };
+        return new TopologySpec { Name = spec.Name, Instances = [existing] };
     }
 
     private InstanceSpec BuildServer() => new()
@@ -74,8 +70,7 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         Ports = [PortSpec.Main, new(Management), new(Distribution), new(PortMapper), .. _plugins.Ports],
         Scheme = "amqp",
         CreateProtocol = static () => new AmqpProtocol(),
-        Environment = plan => GetEnvironment(plan).Concat(GetLoginEnvironment(plan))
-            .Concat(spec.Image is null ? [ModulePreload.GetVariable()] : []),
+        Environment = plan => GetEnvironment(plan).Concat(spec.Image is null ? [ModulePreload.GetVariable()] : []),
 
         // Those of the user's shell are for another server.
         WithheldVariables =
@@ -86,8 +81,8 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         Prepare = WriteFilesAsync,
         Access = Describe,
 
-        // The port is open before the plugins are. An engine in a virtual machine may forward it seconds later.
-        Readiness = _plugins.AddWait(spec.Image is null ? HasStarted : HasStarted.Then(Condition.Tcp())),
+        // An engine in a virtual machine may forward the port seconds later.
+        Readiness = spec.Image is null ? PluginSet.AreStarted : PluginSet.AreStarted.Then(Condition.Tcp()),
         IsRoutineLogLine = static line => line.Contains(" [info] ", StringComparison.Ordinal),
         IsImportantLogLine = static line => line.Contains(" [error] ", StringComparison.Ordinal),
         Stop = new StopSpec { IsSignalExitClean = true },
@@ -95,27 +90,34 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
 
     private static string GetPath(PlanContext plan, string file) => Path.Combine(plan.Self.Directories.Root, file);
 
-    /// <summary>Below the directory whose files have their words hidden in reports: those would be the names of all queues.</summary>
-    private static string GetDefinitionsPath(PlanContext plan) =>
-        SecretFile.GetUserSecretPath(plan, Path.Combine("definitions", "definitions.json"));
+    private Dictionary<string, string> Describe(PlanContext plan)
+    {
+        var random = SecretFile.ReadPassword(plan);
+        var user = new Login(
+            new UriBuilder("amqp", plan.Self.Address, plan.Self.Port).Uri,
+            new UriBuilder("http", plan.Self.Address, plan.Self.GetPort(Management)).Uri,
+            definitions.User,
+            definitions.Password ?? random);
+        return new(user.Describe(definitions.VirtualHost))
+        {
+            [Login.AdministratorKey] = Login.Administrator,
+            [Login.AdministratorPasswordKey] = random,
+        };
+    }
 
-    /// <summary>As bytes, so that no character means anything to the parser of the file.</summary>
-    private static string FormatTerm(string key, string value) => $"{{{key}, <<{string.Join(", ", Encoding.UTF8.GetBytes(value))}>>}}";
+    private async Task PrepareAsync(IReadOnlyList<IInstanceInfo> instances, CancellationToken cancellationToken)
+    {
+        var server = (Instance)instances.First(instance => instance.Role == Role);
+        await _plugins.CheckAsync(server, cancellationToken).ConfigureAwait(false);
+        using var api = new ManagementApi(Login.OfKit(server));
+        await DefinitionImport.RunAsync(api, definitions.Complete(server.Access["password"]), cancellationToken).ConfigureAwait(false);
+        if (!definitions.AllVirtualHosts.Contains("/"))
+        {
+            await api.DeleteAsync(["vhosts", "/"], cancellationToken).ConfigureAwait(false);
+        }
+    }
 
-    /// <summary>A file in a directory of its own. Its words are hidden in reports, unlike those of the other settings.</summary>
-    private string GetPasswordPath(PlanContext plan) => UserPassword is null
-        ? GetPath(plan, "secret-settings/password.conf")
-        : SecretFile.GetUserSecretPath(plan, "password.conf");
-
-    private string GetTermsPath(PlanContext plan) => Path.Combine(Path.GetDirectoryName(GetPasswordPath(plan))!, "advanced.config");
-
-    private Dictionary<string, string> Describe(PlanContext plan) => new Login(
-        new UriBuilder("amqp", plan.Self.Address, plan.Self.Port).Uri,
-        new UriBuilder("http", plan.Self.Address, plan.Self.GetPort(Management)).Uri,
-        User,
-        UserPassword ?? SecretFile.ReadPassword(plan)).Describe(VirtualHost);
-
-    private Dictionary<string, string> GetEnvironment(PlanContext plan) => new()
+    private static Dictionary<string, string> GetEnvironment(PlanContext plan) => new()
     {
         ["RABBITMQ_NODENAME"] = "rabbit@localhost",
         ["RABBITMQ_NODE_IP_ADDRESS"] = plan.Self.ListenAddress,
@@ -127,8 +129,9 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         ["ERL_EPMD_ADDRESS"] = "127.0.0.1",
         ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "-kernel inet_dist_use_interface {127,0,0,1} "
             + $"-rabbit quorum_tick_interval {Format((int)QueueStatus.ReportInterval.TotalMilliseconds)}",
+        ["RABBITMQ_SERVER_START_ARGS"] = PluginSet.ReportArguments,
         ["RABBITMQ_CONFIG_FILE"] = GetPath(plan, "rabbitmq.conf"),
-        ["RABBITMQ_CONFIG_FILES"] = GetPasswordPath(plan),
+        ["RABBITMQ_CONFIG_FILES"] = GetPath(plan, PasswordFile),
         ["RABBITMQ_ENABLED_PLUGINS_FILE"] = GetPath(plan, "enabled_plugins"),
         ["RABBITMQ_CONF_ENV_FILE"] = GetPath(plan, "none"),
         ["RABBITMQ_MNESIA_BASE"] = plan.Self.Directories.Data,
@@ -140,21 +143,10 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
 
         // Otherwise a shell script stands between the signals and the server.
         ["RUNNING_UNDER_SYSTEMD"] = "true",
+
+        // Erlang's crash dump has the memory of the server with its passwords, and would stay in the kept directory.
+        ["ERL_CRASH_DUMP_SECONDS"] = "0",
     };
-
-    private IEnumerable<KeyValuePair<string, string>> GetLoginEnvironment(PlanContext plan)
-    {
-        if (NeedsErlangTerms)
-        {
-            yield return new("RABBITMQ_ADVANCED_CONFIG_FILE", GetTermsPath(plan));
-        }
-
-        if (UserPassword is not null || definitions is not null)
-        {
-            // Erlang's crash dump has the memory of the server, and would stay in the kept directory.
-            yield return new("ERL_CRASH_DUMP_SECONDS", "0");
-        }
-    }
 
     private static string Format(int number) => number.ToString(CultureInfo.InvariantCulture);
 
@@ -163,24 +155,8 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         await File.WriteAllTextAsync(GetPath(plan, "enabled_plugins"), _plugins.FileContent, cancellationToken).ConfigureAwait(false);
         var configuration = string.Concat(GetLines(plan).Select(setting => $"{setting}\n"));
         await File.WriteAllTextAsync(GetPath(plan, "rabbitmq.conf"), configuration, cancellationToken).ConfigureAwait(false);
-        var password = UserPassword ?? await SecretFile.CreatePasswordAsync(plan, cancellationToken).ConfigureAwait(false);
-        var line = NeedsErlangTerms ? "# The login is in advanced.config." : $"{RabbitMqSettings.PasswordKey} = {password}";
-        await SecretFile.WriteAsync(GetPasswordPath(plan), $"{line}\n", cancellationToken).ConfigureAwait(false);
-        if (NeedsErlangTerms)
-        {
-            var terms = string.Join(
-                ", ",
-                FormatTerm(RabbitMqSettings.UserKey, User),
-                FormatTerm(RabbitMqSettings.PasswordKey, password),
-                FormatTerm(RabbitMqSettings.VirtualHostKey, VirtualHost));
-            await SecretFile.WriteAsync(GetTermsPath(plan), $"[{{rabbit, [{terms}]}}].\n", cancellationToken).ConfigureAwait(false);
-        }
-
-        if (definitions is not null)
-        {
-            await SecretFile.WriteAsync(GetDefinitionsPath(plan), definitions.Complete(password).ToJsonString(), cancellationToken)
-                .ConfigureAwait(false);
-        }
+        var password = await SecretFile.CreatePasswordAsync(plan, cancellationToken).ConfigureAwait(false);
+        await SecretFile.WriteAsync(GetPath(plan, PasswordFile), $"default_pass = {password}\n", cancellationToken).ConfigureAwait(false);
     }
 
     private IEnumerable<string> GetLines(PlanContext plan) =>
@@ -188,20 +164,12 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         $"management.tcp.ip = {plan.Self.ListenAddress}",
         $"management.tcp.port = {Format(plan.Self.GetPort(Management))}",
         "loopback_users = none",
-        .. NeedsErlangTerms
-            ? Array.Empty<string>()
-            : [$"{RabbitMqSettings.UserKey} = {User}", $"{RabbitMqSettings.VirtualHostKey} = {VirtualHost}"],
+        $"default_user = {Login.Administrator}",
+        "default_user_tags.administrator = true",
+
+        // The reset publishes the messages of the baseline again, and they may name their user.
+        "default_user_tags.impersonator = true",
         .. _plugins.GetLines(plan.Self, settings.OtherLines),
-        .. GetImportLines(plan),
         .. settings.OtherLines,
     ];
-
-    /// <summary>The older key works in more versions, but not together with the options of the newer one.</summary>
-    private string[] GetImportLines(PlanContext plan) => definitions is null ? []
-        : settings.OtherLines.Any(line => RabbitMqSettings.GetKey(line).StartsWith("definitions.", StringComparison.Ordinal))
-            ? [
-                "definitions.import_backend = local_filesystem",
-                $"definitions.local.path = {plan.Self.GetServerPath(GetDefinitionsPath(plan))}",
-            ]
-            : [$"load_definitions = {plan.Self.GetServerPath(GetDefinitionsPath(plan))}"];
 }

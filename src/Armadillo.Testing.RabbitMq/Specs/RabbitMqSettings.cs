@@ -1,14 +1,16 @@
 using System.Text;
+using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
 /// <summary>What a spec asks for, whether by a property or by a line of <c>rabbitmq.conf</c>. Null where it does not choose.</summary>
 internal sealed class RabbitMqSettings(RabbitMqSpec spec)
 {
-    public const string UserKey = "default_user";
-    public const string PasswordKey = "default_pass";
-    public const string VirtualHostKey = "default_vhost";
-
+    private const string UserKey = "default_user";
+    private const string PasswordKey = "default_pass";
+    private const string VirtualHostKey = "default_vhost";
+    private const string TagPrefix = "default_user_tags.";
+    private const string PermissionPrefix = "default_permissions.";
     private const string BackendKey = "definitions.import_backend";
     private const int MaxNameLength = 255;
 
@@ -23,24 +25,24 @@ internal sealed class RabbitMqSettings(RabbitMqSpec spec)
     /// <summary>The full path of the definitions on this machine.</summary>
     public string? DefinitionsPath => DefinitionsPaths.FirstOrDefault();
 
-    /// <summary>The lines that go to the server as they are.</summary>
-    public IEnumerable<string> OtherLines => Lines.Where(line => GetKey(line) is var key
-        && key is not (UserKey or PasswordKey or VirtualHostKey)
-        && (DefinitionsPath is null || !(_pathKeys.Contains(key) || key == BackendKey)));
+    /// <summary>The tags of a user that the definitions do not have.</summary>
+    public IEnumerable<string> UserTags => Lines.Select(GetKey).Where(key => key.StartsWith(TagPrefix, StringComparison.Ordinal))
+        .Select(key => key[TagPrefix.Length..]).Union(["administrator"]).Where(tag => Find(TagPrefix + tag) != "false");
+
+    /// <summary>The lines that go to the server as they are. The kit applies the others itself.</summary>
+    public IEnumerable<string> OtherLines => Lines.Where(line => !IsAboutDefinitions(GetKey(line)) && !IsAboutUser(GetKey(line)));
 
     private IEnumerable<string> Lines => spec.Settings.SelectMany(text => text.ReplaceLineEndings("\n").Split('\n'))
         .Where(line => line.Trim() is not ([] or ['#', ..]));
 
-    /// <summary>A setting may also name a file of the image, which only the server can read.</summary>
     private List<string> DefinitionsPaths =>
     [
-        .. _pathKeys.Select(Find).OfType<string>()
-            .Where(path => spec.Image is null || spec.ExistingServer is not null || !path.StartsWith('/') || Path.Exists(path))
-            .Prepend(spec.DefinitionsFile).OfType<string>()
+        .. _pathKeys.Select(Find).Prepend(spec.DefinitionsFile).OfType<string>()
             .Select(path => Path.GetFullPath(path.Replace('\\', '/'), AppContext.BaseDirectory)).Distinct(),
     ];
 
-    public static string GetKey(string line) => line.Split('=')[0].Trim();
+    /// <summary>Returns the pattern for <c>configure</c>, <c>write</c> or <c>read</c> where the definitions have none.</summary>
+    public string GetPermission(string kind) => Find(PermissionPrefix + kind) ?? ".*";
 
     public IEnumerable<string> FindProblems()
     {
@@ -72,6 +74,11 @@ internal sealed class RabbitMqSettings(RabbitMqSpec spec)
             yield return "User contains a colon, which the login of the management API cannot carry.";
         }
 
+        if (User == Login.Administrator)
+        {
+            yield return $"User is '{User}', which is the name of the kit's own administrator.";
+        }
+
         foreach (var problem in FindDefinitionsProblems().Concat(PluginSet.FindProblems(spec.Plugins)))
         {
             yield return problem;
@@ -87,12 +94,28 @@ internal sealed class RabbitMqSettings(RabbitMqSpec spec)
         }
     }
 
+    private static string GetKey(string line) => line.Split('=')[0].Trim();
+
+    private static bool IsAboutDefinitions(string key) =>
+        _pathKeys.Contains(key) || key.StartsWith("definitions.", StringComparison.Ordinal);
+
+    private bool IsAboutUser(string key)
+    {
+        if (key.StartsWith(TagPrefix, StringComparison.Ordinal) || key.StartsWith(PermissionPrefix, StringComparison.Ordinal))
+        {
+            return spec.ExistingServer is null;
+        }
+
+        return key is UserKey or PasswordKey or VirtualHostKey;
+    }
+
     private IEnumerable<string> FindDefinitionsProblems()
     {
-        var hasOtherSource = DefinitionsPaths.Count > 1 || Find(BackendKey) == "https"
-            || (DefinitionsPath is not null && _pathKeys.Select(Find).Any(path => path is ['/', ..] && !Path.Exists(path)
-                && Path.GetFullPath(path) != DefinitionsPath));
-        if (DefinitionsPath is not null && hasOtherSource)
+        if (Find(BackendKey) is not (null or "local_filesystem" or "local"))
+        {
+            yield return $"Setting '{BackendKey}' would let the server fetch definitions. Save them in a file, and set DefinitionsFile.";
+        }
+        else if (DefinitionsPaths.Count > 1)
         {
             yield return "DefinitionsFile and the settings name different definitions; keep only one.";
         }

@@ -22,14 +22,8 @@ public sealed record RabbitMqSpec : ITopologySpec
 
     /// <summary>Runs the server from an image, for example <c>rabbitmq:4-management</c>. Default: none.</summary>
     /// <remarks>
-    /// <para>
     /// The kit starts the server directly, and <c>Settings</c> and <c>Plugins</c> replace the image's <c>rabbitmq.conf</c>, <c>conf.d</c>
-    /// and enabled plugins. The definitions reach the container, also with a remote engine.
-    /// </para>
-    /// <para>
-    /// An absolute path in <c>load_definitions</c> that does not exist on this machine means a file of the image. The kit cannot add its
-    /// user to that file, so <c>User</c> and <c>Password</c> must be those of an administrator in it.
-    /// </para>
+    /// and enabled plugins. Definitions come from this machine, never from the image.
     /// </remarks>
     [ServerChoice(nameof(Executable), YieldsTo = [nameof(ExistingServer)])]
     public string? Image { get; init => field = _assigned.Add(value); }
@@ -78,9 +72,9 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// <summary>The user of connection strings, without a colon. Default: <c>guest</c>; on an existing server a unique name.</summary>
     /// <remarks>
     /// <list type="bullet">
-    /// <item><description>The user is an administrator, and its name cannot contain a colon.</description></item>
-    /// <item><description>The server reads the password from a private file, which is deleted even when the logs are
-    /// kept.</description></item>
+    /// <item><description>A user of the definitions has their tags and permissions. Any other is like the default user of a server: an
+    /// administrator with all permissions, unless <c>default_user_tags</c> or <c>default_permissions</c> say
+    /// otherwise.</description></item>
     /// <item><description>The settings <c>default_user</c>, <c>default_pass</c> and <c>default_vhost</c> do the same as the properties;
     /// different values are an error.</description></item>
     /// </list>
@@ -107,8 +101,8 @@ public sealed record RabbitMqSpec : ITopologySpec
     public IReadOnlyList<string> Plugins { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
-    /// A JSON file with exported definitions, or a directory of such files, which the server imports at its start. A relative path starts
-    /// at the directory of the test assembly. Default: none.
+    /// A JSON file with exported definitions, or a directory of such files, which the kit imports at the start. An item that the
+    /// server refuses fails the start. A relative path starts at the directory of the test assembly. Default: none.
     /// </summary>
     /// <remarks>
     /// <para>The settings <c>load_definitions</c> and <c>definitions.local.path</c> do the same.</para>
@@ -118,9 +112,9 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// <item><description>The kit adds its user, as an administrator with access to every virtual host. If the definitions have a
     /// <c>guest</c> and the spec chooses neither <c>User</c> nor <c>Password</c>, that user is <c>armadillo</c>.</description></item>
     /// <item><description>To log in as a user of the definitions, set <c>User</c>, and also <c>Password</c> if the file has only its hash.
-    /// That user becomes an administrator.</description></item>
+    /// That user keeps its tags and permissions.</description></item>
     /// <item><description>Without a <c>VirtualHost</c>, the fixture uses <c>/</c>, or the first virtual host of the definitions if they do
-    /// not have <c>/</c>.</description></item>
+    /// not have <c>/</c>. If they have permissions of its user, only those virtual hosts count.</description></item>
     /// <item><description>A shovel or federation upstream whose URI has a host fails the start.</description></item>
     /// </list>
     /// </remarks>
@@ -157,13 +151,7 @@ public sealed record RabbitMqSpec : ITopologySpec
             return RabbitMqProduct.ChooseServer(this, image);
         }
 
-        var topology = new TopologySpec
-        {
-            Name = Name,
-            Instances = [RabbitMqInstanceBuilder.Build(this)],
-            Seeds = ExistingServer is null ? new PluginSet(Plugins).CreateCheck() : [],
-        };
-        return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
+        return Adjust(RabbitMqInstanceBuilder.Build(this).WithStartTimeout(StartTimeout)) with { Source = this };
     }
 
     /// <summary>Returns whether both specs describe the same server, so that fixtures can share it.</summary>

@@ -2,15 +2,13 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.RabbitMq.Existing;
+using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
-/// <summary>
-/// The definitions of a spec. A node that imports definitions creates no default user and no virtual host, so they are added here.
-/// </summary>
+/// <summary>The definitions of a spec, to which its user and its virtual host are added if they are missing.</summary>
 internal sealed class StartupDefinitions(JsonObject content, RabbitMqSettings settings)
 {
-    private const string Administrator = "administrator";
     private const int SaltLength = 4;
 
     /// <summary>The lists whose items belong to a virtual host, and that its own export has.</summary>
@@ -18,8 +16,9 @@ internal sealed class StartupDefinitions(JsonObject content, RabbitMqSettings se
 
     private static readonly string[] _permissionSections = ["permissions", "topic_permissions"];
 
+    /// <summary>All lists, each after those that it needs.</summary>
     public static IReadOnlyList<string> Sections { get; } =
-        ["users", "vhosts", "global_parameters", .. _permissionSections, .. _contentSections];
+        ["users", "vhosts", .. _permissionSections, "global_parameters", .. _contentSections];
 
     /// <summary>The default user, unless the definitions have it with a password that the kit does not know.</summary>
     public string User => settings.User
@@ -28,7 +27,20 @@ internal sealed class StartupDefinitions(JsonObject content, RabbitMqSettings se
     /// <summary>Null when the kit is free to make one.</summary>
     public string? Password => settings.Password ?? (string?)FindUser(content, User)?["password"];
 
-    public string VirtualHost => settings.VirtualHost ?? (VirtualHosts is [var first, ..] && !VirtualHosts.Contains("/") ? first : "/");
+    public string VirtualHost
+    {
+        get
+        {
+            var candidates = PermittedHosts.Count > 0 ? PermittedHosts.OfType<string>().ToList() : VirtualHosts;
+            return settings.VirtualHost ?? (candidates is [var first, ..] && !candidates.Contains("/") ? first : "/");
+        }
+    }
+
+    public IEnumerable<string> AllVirtualHosts => VirtualHosts.Union([VirtualHost]);
+
+    /// <summary>The virtual host of each permission of the user; null stands for the default one.</summary>
+    private List<string?> PermittedHosts =>
+        [.. GetItems(content, "permissions").Where(item => (string?)item["user"] == User).Select(item => (string?)item["vhost"])];
 
     private List<string> VirtualHosts =>
     [
@@ -37,41 +49,51 @@ internal sealed class StartupDefinitions(JsonObject content, RabbitMqSettings se
             .OfType<string>().Distinct(),
     ];
 
-    /// <summary>Returns the whole definitions, in which the kit's user is an administrator with access to every virtual host.</summary>
+    /// <summary>Returns the whole definitions. They never give a user more than the file does.</summary>
     public JsonObject Complete(string password)
     {
         var result = content.DeepClone().AsObject();
-        var (userName, defaultHost) = (User, VirtualHost);
+        var defaultHost = VirtualHost;
         foreach (var item in GetItems(result, [.. _permissionSections, .. _contentSections]))
         {
             item["vhost"] ??= defaultHost;
         }
 
-        var user = FindUser(result, userName) ?? Add("users", new() { ["name"] = userName, ["password"] = password });
-        var tags = user["tags"] is JsonArray list ? list.Select(tag => $"{tag}") : $"{user["tags"]}".Split(',');
-        user["tags"] = string.Join(',', tags.Select(tag => tag.Trim()).Where(tag => tag.Length > 0).Union([Administrator]));
-        foreach (var name in VirtualHosts.Union([defaultHost]))
+        // The export of a test server has the administrator with an earlier password.
+        FindUser(result, Login.Administrator)?.Parent!.AsArray().RemoveAll(user => (string?)user!["name"] == Login.Administrator);
+        var isNewUser = FindUser(content, User) is null;
+        if (isNewUser)
+        {
+            Add("users", new() { ["name"] = User, ["password"] = password, ["tags"] = string.Join(',', settings.UserTags) });
+        }
+
+        var needsPermissions = isNewUser && PermittedHosts.Count == 0;
+        foreach (var name in AllVirtualHosts)
         {
             if (!GetItems(result, "vhosts").Any(item => (string?)item["name"] == name))
             {
                 Add("vhosts", new() { ["name"] = name });
             }
 
-            if (!GetItems(result, "permissions").Any(item => (string?)item["vhost"] == name && (string?)item["user"] == userName))
+            Permit(Login.Administrator, name, static _ => ".*");
+            if (needsPermissions)
             {
-                Add(
-                    "permissions",
-                    new() { ["user"] = userName, ["vhost"] = name, ["configure"] = ".*", ["write"] = ".*", ["read"] = ".*" });
+                Permit(User, name, settings.GetPermission);
             }
         }
 
         return result;
 
-        JsonNode Add(string section, JsonObject item)
+        void Add(string section, JsonObject item) => (result[section] ??= new JsonArray()).AsArray().Add(item);
+
+        void Permit(string user, string virtualHost, Func<string, string> getPattern) => Add("permissions", new()
         {
-            (result[section] ??= new JsonArray()).AsArray().Add(item);
-            return item;
-        }
+            ["user"] = user,
+            ["vhost"] = virtualHost,
+            ["configure"] = getPattern("configure"),
+            ["write"] = getPattern("write"),
+            ["read"] = getPattern("read"),
+        });
     }
 
     /// <summary>Returns the definitions in the form that one virtual host imports, whatever its name.</summary>
@@ -100,7 +122,7 @@ internal sealed class StartupDefinitions(JsonObject content, RabbitMqSettings se
     /// <inheritdoc cref="DefinitionLinks.ThrowIfRemote"/>
     public void CheckLinks() => DefinitionLinks.ThrowIfRemote(content);
 
-    /// <exception cref="SpecException">The kit could not log in as the user of the definitions.</exception>
+    /// <exception cref="SpecException">Tests could not log in as the user of the definitions.</exception>
     public void CheckPassword()
     {
         if (FindUser(content, User) is { } user && (Password is null || !HasPassword(user, Password)))

@@ -75,7 +75,9 @@ public sealed class FailurePointSet
     /// The connections are not observed, or the point would disturb other tests. The message has the remedy.
     /// </exception>
     /// <exception cref="NotSupportedException">The server has no such error, or the action is for the points of an application.</exception>
-    /// <exception cref="TestSkippedException">The action is a crash, and the library has not started the server.</exception>
+    /// <exception cref="TestSkippedException">
+    /// The action is a crash, and the library has not started the server; or the server's version never raises the error.
+    /// </exception>
     [OverloadResolutionPriority(-1)]
     public Task<ActiveFailurePoint> SetAsync(Requests requests, Fail fail, CancellationToken cancellationToken = default)
     {

@@ -174,8 +174,6 @@ internal sealed class InstanceFailurePoints : IRequestTarget
 
     public void Note(string text) => _parts.Note(text);
 
-    public void WarnOnce(string text) => _parts.WarnOnce(text);
-
     public Deadline GetDeadline(TimeSpan timeout) => _parts.Host.Deadlines.Within(timeout);
 
     private LinkTarget? FindSuccessor() =>

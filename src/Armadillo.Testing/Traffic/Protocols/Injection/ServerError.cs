@@ -25,6 +25,7 @@ public abstract class ServerError(string name)
     /// <param name="endpoint">The address of the server itself, not that of its link.</param>
     /// <param name="access">The user, the password and the like, as the instance has them.</param>
     /// <param name="cancellationToken">Is cancelled when the server takes too long. The point is set nevertheless.</param>
+    /// <exception cref="TestSkippedException">The running version of the server never raises this error.</exception>
     public virtual Task PrepareAsync(
         IWireProtocol protocol, Uri endpoint, IReadOnlyDictionary<string, string> access, CancellationToken cancellationToken) =>
         Task.CompletedTask;
@@ -39,13 +40,6 @@ public abstract class ServerError(string name)
     /// </summary>
     /// <param name="site">The statement.</param>
     public virtual string? FindReasonToIgnore(ErrorSite site) => null;
-
-    /// <summary>
-    /// Returns how the running version of the server differs from what this error does; <see langword="null"/> if it does not, which is the
-    /// default. The error is injected nevertheless, and the run warns once.
-    /// </summary>
-    /// <param name="site">The first statement that fails.</param>
-    public virtual string? FindWarning(ErrorSite site) => null;
 
     /// <summary>Returns whether the server goes on with the other statements of the request after this error. Default: no.</summary>
     /// <param name="site">The first statement that fails.</param>

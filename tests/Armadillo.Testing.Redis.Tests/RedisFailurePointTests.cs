@@ -162,9 +162,13 @@ public sealed partial class RedisFailurePointTests(RedisServer server, TestRedis
         return outcomes;
     }
 
-    /// <summary>The driver must not check the role of the server meanwhile.</summary>
-    private Task<ConnectionMultiplexer> ConnectAsync(RedisProtocol protocol) => ConnectionMultiplexer.ConnectAsync(
-        database.ConnectionString, options => (options.Protocol, options.AllowAdmin, options.ConfigCheckSeconds) = (protocol, true, 0));
+    /// <summary>The driver must not check the server meanwhile. Its heartbeat pings a slow one, and disconnects at LOADING.</summary>
+    private Task<ConnectionMultiplexer> ConnectAsync(RedisProtocol protocol) =>
+        ConnectionMultiplexer.ConnectAsync(database.ConnectionString, options =>
+        {
+            (options.Protocol, options.AllowAdmin) = (protocol, true);
+            (options.ConfigCheckSeconds, options.HeartbeatInterval) = (0, TimeSpan.FromHours(1));
+        });
 
     private async Task<T> WhileFailingAsync<T>(string code, Func<Task<T>> observeAsync)
     {

@@ -129,8 +129,8 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
     {
         await Foreign.ExecuteAsync("SET", "draft", "kept");
         await using var run = await StartAsync();
-        await using var client = await ConnectionMultiplexer.ConnectAsync(run.ConnectionString);
-        await using var unselected = await ConnectionMultiplexer.ConnectAsync($"{run.ConnectionString},defaultDatabase=0");
+        await using var client = await ConnectionMultiplexer.ConnectAsync($"{run.ConnectionString},allowAdmin=true");
+        await using var unselected = await ConnectionMultiplexer.ConnectAsync($"{run.ConnectionString},allowAdmin=true,defaultDatabase=0");
         var (own, digest) = (client.GetDatabase(), await Foreign.ExecuteAsync("DEBUG", "DIGEST"));
         Func<Task>[] attempts =
         [

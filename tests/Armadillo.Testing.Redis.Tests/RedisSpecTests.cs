@@ -27,11 +27,12 @@ public sealed class RedisSpecTests
 
         await tests.RunAsync(() => server.ExecuteAsync("CONFIG", "SET", "maxmemory-policy", "noeviction"));
 
-        await using var client = await ConnectionMultiplexer.ConnectAsync(tests.Fixture.ConnectionString);
+        await using var client = await ConnectionMultiplexer.ConnectAsync($"{tests.Fixture.ConnectionString},allowAdmin=true");
         Assert.Equal(Password, (await client.GetServers()[0].ConfigGetAsync("requirepass"))[0].Value);
         Assert.Equal("maxmemory-policy\nallkeys-lru", await server.ExecuteAsync("CONFIG", "GET", "maxmemory-policy"));
         Assert.Equal("save\n600 1000", await server.ExecuteAsync("CONFIG", "GET", "save"));
-        Assert.Equal("appendonly\nno", await server.ExecuteAsync("CONFIG", "GET", "appendonly"));
+        Assert.Equal("appendonly\nyes", await server.ExecuteAsync("CONFIG", "GET", "appendonly"));
+        Assert.True(File.Exists(Path.Combine(server.Instance.Directories.Data, "redis.log")));
         Assert.Contains("reader", await server.ExecuteAsync("ACL", "USERS"), StringComparison.Ordinal);
         var settings = await File.ReadAllTextAsync(Path.Combine(server.Instance.Directories.Root, "settings.conf"));
         Assert.DoesNotContain("hidden", $"{server.Instance.Plan.CommandLine} {settings} {Configured.Wanted}", StringComparison.Ordinal);
@@ -131,7 +132,9 @@ public sealed class RedisSpecTests
             {
                 ["maxmemory-policy"] = "allkeys-lru",
                 ["save"] = "600 1000",
-                ["appendonly"] = "no",
+                ["appendonly"] = "yes",
+                ["loglevel"] = "warning",
+                ["logfile"] = "redis.log",
                 ["user"] = "reader on >also-hidden ~* +get",
             },
         };

@@ -76,6 +76,27 @@ public sealed class RedisServerTests(RedisServer server) : IClassFixture<RedisSe
         await server.Instance.KillAsync();
     }
 
+    [Theory]
+    [InlineData("SAVE")]
+    [InlineData("BGSAVE")]
+    [InlineData("FLUSHALL")]
+    [InlineData("PING")]
+    public async Task A_kill_loses_the_writes_of_this_test_and_brings_back_none_of_an_earlier_one(string lastCommand)
+    {
+        await server.ExecuteAsync("SET", "cart", "tea");
+
+        await server.Instance.KillAsync();
+        await server.Instance.RestartAsync();
+
+        Assert.Equal("open\n", await server.ExecuteAsync("MGET", "shop", "cart"));
+        await server.ExecuteAsync("SET", "shop", "closed");
+        await server.ExecuteAsync(lastCommand);
+    }
+
+    [Fact]
+    public void The_connection_string_allows_no_administrative_commands() =>
+        Assert.False(ConfigurationOptions.Parse(server.ConnectionString).AllowAdmin);
+
     public sealed class FilledCache : TopologyFixture<RedisSpec>
     {
         protected override Task OnStartedAsync(CancellationToken cancellationToken) => GetServer<RedisServer>().ExecuteAsync("SET", "shop", "open");

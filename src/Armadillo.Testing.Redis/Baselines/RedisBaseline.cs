@@ -15,6 +15,7 @@ namespace Armadillo.Testing.Redis.Baselines;
 /// </summary>
 internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.Topology, server.Instance)
 {
+    private readonly Snapshot _snapshot = new();
     private readonly Sentinels _sentinels = new(server.Topology);
 
     private readonly ReplicaSet _replicas = new(
@@ -40,6 +41,7 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
+        await _snapshot.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
         _info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
         _replication = new ReplicationState(_info);
         _mayHaveOwnKeys = _replication is { IsReplica: true, IsWritable: true };
@@ -185,6 +187,11 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
             NoteCost(cost, Stopwatch.GetElapsedTime(begin));
         }
 
+        // The file has the time at which a key expires, which each reset moves.
+        var saving = _keys.HaveTimeToLive
+            ? _snapshot.CaptureAsync(connection, cancellationToken)
+            : _snapshot.RestoreAsync(connection, _info, cancellationToken);
+        await saving.ConfigureAwait(false);
         return await _replicas.FinishResetAsync(_keys.FlushesAll(_state.HasIndexes), cancellationToken).ConfigureAwait(false);
     }
 

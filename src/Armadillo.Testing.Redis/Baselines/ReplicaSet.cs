@@ -33,6 +33,10 @@ internal sealed class ReplicaSet(Topology topology, Instance primary, Func<Insta
         if (topology.Faults.Active.Count == 0)
         {
             await WaitAsync(cancellationToken).ConfigureAwait(false);
+            foreach (var replica in _replicas)
+            {
+                await SaveAsync(replica, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 
@@ -77,7 +81,10 @@ internal sealed class ReplicaSet(Topology topology, Instance primary, Func<Insta
                 return $"{replica.Name} has keys of its own";
             }
 
-            _counters[replica] = StoredKeys.GetCounters(info);
+            if (_counters.GetValueOrDefault(replica) != StoredKeys.GetCounters(info))
+            {
+                _counters[replica] = StoredKeys.GetCounters(await SaveAsync(replica, cancellationToken).ConfigureAwait(false));
+            }
         }
 
         return null;
@@ -87,6 +94,12 @@ internal sealed class ReplicaSet(Topology topology, Instance primary, Func<Insta
     {
         using var connection = await RedisConnection.OpenAsync(server, cancellationToken).ConfigureAwait(false);
         return await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<ServerInfo> SaveAsync(Instance server, CancellationToken cancellationToken)
+    {
+        using var connection = await RedisConnection.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        return await Snapshot.SaveAsync(connection, cancellationToken).ConfigureAwait(false);
     }
 
     private Task WaitAsync(CancellationToken cancellationToken) => _replicas.Count == 0

@@ -44,15 +44,15 @@ internal sealed class StoredKeys
     private readonly ResetExclusions _exclusions;
     private readonly WriteTracker _writes;
 
-    /// <summary>Settings for production often remove it with <c>rename-command</c>.</summary>
-    private readonly bool _hasFlushAll;
+    /// <summary>The setting <c>save</c>. Null without CONFIG or FLUSHALL, which settings for production often remove.</summary>
+    private readonly string? _savePoints;
 
     /// <summary>What the server's counters showed when it last had exactly these keys; null when that is not known.</summary>
     private string? _counters;
 
-    private StoredKeys(IEnumerable<Key> keys, bool hasFlushAll, RedisServer server)
+    private StoredKeys(IEnumerable<Key> keys, string? savePoints, RedisServer server)
     {
-        _hasFlushAll = hasFlushAll;
+        _savePoints = savePoints;
         _exclusions = server.Exclusions;
         _writes = server.Writes;
         _keys = [.. keys.Where(key => IsReset(key.Name))];
@@ -60,6 +60,8 @@ internal sealed class StoredKeys
         _untrackedNames = [.. _keys.Where(key => key.Expires || key.Type == "stream").Select(key => key.Name)];
         _keyCounts = [.. _keys.CountBy(key => key.Database).Select(pair => FormattableString.Invariant($"{pair.Key}:keys={pair.Value}"))];
     }
+
+    public bool HaveTimeToLive => _keys.Exists(key => key.Expires);
 
     public static async Task<StoredKeys> ReadAsync(
         RedisConnection connection, ServerInfo info, RedisServer server, CancellationToken cancellationToken)
@@ -73,8 +75,10 @@ internal sealed class StoredKeys
                              where values[1].Bytes is not null
                              select new Field(values[0].Bytes!, values[1].Bytes!, values[2].Number)],
             });
-        var flushAll = await connection.SendAsync([new Command("COMMAND", "INFO", "flushall")], cancellationToken).ConfigureAwait(false);
-        var stored = new StoredKeys(keys, hasFlushAll: flushAll[0].Items is [{ Items: not null }], server);
+        Command[] questions = [new("COMMAND", "INFO", "flushall"), new("CONFIG", "GET", "save")];
+        var replies = await connection.SendAsync(questions, cancellationToken).ConfigureAwait(false);
+        var savePoints = replies is [{ Items: [{ Items: not null }] }, { Items: [_, var value] }] ? value.Text : null;
+        var stored = new StoredKeys(keys, savePoints, server);
         if (stored._keys.Count >= MinTrackedKeys)
         {
             stored._counters = GetCounters(info);
@@ -85,7 +89,7 @@ internal sealed class StoredKeys
     }
 
     /// <summary>Whether a restore deletes all keys on replicas too, and not only those that the server has.</summary>
-    public bool FlushesAll(bool keepsIndexes) => _hasFlushAll && !keepsIndexes && _exclusions.IsEmpty;
+    public bool FlushesAll(bool keepsIndexes) => _savePoints is not null && !keepsIndexes && _exclusions.IsEmpty;
 
     /// <summary>Returns the keys that may differ from the baseline; null when unknown.</summary>
     public async Task<IEnumerable<byte[]>?> FindWrittenAsync(CancellationToken cancellationToken) =>
@@ -115,7 +119,7 @@ internal sealed class StoredKeys
             }
 
             // Keys that expire get their whole time to live again.
-            if (GetCounters(info) == _counters && !_keys.Exists(key => key.Expires))
+            if (GetCounters(info) == _counters && !HaveTimeToLive)
             {
                 return null;
             }
@@ -236,7 +240,8 @@ internal sealed class StoredKeys
     {
         if (FlushesAll(keepsIndexes))
         {
-            return [new Command("FLUSHALL")];
+            // With save points, it would replace the snapshot of the baseline, and wait for the disk.
+            return [new("CONFIG", "SET", "save", ""), new("FLUSHALL"), new("CONFIG", "SET", "save", _savePoints!)];
         }
 
         var commands = new List<Command>();

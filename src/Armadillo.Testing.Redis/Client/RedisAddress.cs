@@ -49,7 +49,7 @@ internal sealed class RedisAddress(Uri endpoint, string? user, string? password,
         var name = user ?? ConnectedClient.DefaultUser;
         var userInfo = values.Count == 0 ? "" : $"{Uri.EscapeDataString(name)}:{Uri.EscapeDataString(password ?? "")}@";
         var login = values.Select(value => $"{value.Key}={value.Value}");
-        string[] parts = [endpoint.Authority, $"defaultDatabase={number}", "allowAdmin=true", .. options, .. login];
+        string[] parts = [endpoint.Authority, $"defaultDatabase={number}", .. options, .. login];
         values["connectionString"] = string.Join(',', parts);
         values["url"] = $"redis://{userInfo}{endpoint.Authority}/{number}";
         return values;

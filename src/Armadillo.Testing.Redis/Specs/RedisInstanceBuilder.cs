@@ -15,17 +15,22 @@ internal static partial class RedisInstanceBuilder
     private const string SettingsFile = "settings.conf";
     private const string SecretsFile = "password.conf";
 
-    /// <summary>Data survives a kill of the server, as in production, but nobody waits for the disk.</summary>
-    private static readonly string[] _defaults = ["--port", "{port}", "--save", "", "--appendonly", "yes", "--appendfsync", "no"];
-
-    /// <summary>Without it, a primary waits 5 s for more replicas before it sends its data to the first.</summary>
-    private static readonly string[] _replicationDefaults = ["--repl-diskless-sync-delay", "0"];
+    /// <summary>Without a delay of 0, a primary waits 5 s for more replicas before it sends its data to the first.</summary>
+    private static readonly string[] _defaults = ["--port", "{port}", "--repl-diskless-sync-delay", "0"];
 
     /// <summary>
     /// DEBUG DIGEST verifies the reset; older versions always allow it. A replica would refuse to stop while it writes the data that it
     /// has just received.
     /// </summary>
     private static readonly string[] _version7Defaults = ["--enable-debug-command", "yes", "--shutdown-on-sigterm", "force"];
+
+    /// <summary>The port is open earlier, while the data is read after a restart.</summary>
+    private static readonly Condition _hasLoaded = Condition.When("it has loaded its data", static async (context, token) =>
+    {
+        using var connection = await RedisConnection.OpenAsync((Instance)context.Target, token).ConfigureAwait(false);
+        var info = await ServerInfo.ReadAsync(connection, token).ConfigureAwait(false);
+        return info["loading"] == "0" ? (true, "it has") : (false, "it is loading");
+    });
 
     /// <exception cref="SpecException">The spec is invalid.</exception>
     public static InstanceSpec Build(RedisSpec spec)
@@ -59,8 +64,8 @@ internal static partial class RedisInstanceBuilder
         ServerArguments.RemovePassword(arguments, "--requirepass");
         var isReplica = ServerArguments.FindReplicaOf(arguments) >= 0;
 
-        // The port is open earlier, while the data is read after a restart.
-        var hasStarted = Condition.LogLine("Ready to accept connections");
+        // The line ends the wait sooner, but the settings may keep it from the output.
+        var hasStarted = Condition.Any(Condition.LogLine("Ready to accept connections"), _hasLoaded);
 
         // An engine in a virtual machine may forward the port seconds later.
         hasStarted = spec.Image is null ? hasStarted : hasStarted.Then(Condition.Tcp());
@@ -76,7 +81,7 @@ internal static partial class RedisInstanceBuilder
 
         // In an image, the executable replaces the entry point, which would run it as a user without access to the directory.
         var executable = spec.Executable ?? "redis-server";
-        var instance = new ServerSpec(executable, [.. _defaults, .. _replicationDefaults, .. includes, .. arguments])
+        var instance = new ServerSpec(executable, [.. _defaults, .. includes, .. arguments])
         {
             Name = spec.Name,
             Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
@@ -143,7 +148,7 @@ internal static partial class RedisInstanceBuilder
             string[] login = secrets.Length == 0 ? [] : [IncludedFiles.Option, path];
 
             includedFiles.UseCopies(filled, plan);
-            filled.InsertRange(IncludedFiles.FindEnd(filled), [.. login, .. GetReservedArguments(plan)]);
+            filled.InsertRange(IncludedFiles.FindEnd(filled), [.. login, .. GetReservedArguments(plan), "--logfile", settings.LogFile]);
             return (filled, password, secrets, path);
         }
     }
@@ -152,7 +157,7 @@ internal static partial class RedisInstanceBuilder
     private static string[] GetReservedArguments(PlanContext plan) =>
     [
         "--port", $"{plan.Self.Port}", "--bind", plan.Self.ListenAddress, "--dir", plan.Self.Directories.Data,
-        "--daemonize", "no", "--logfile", "",
+        "--daemonize", "no",
     ];
 
     /// <returns>Version 0.0 if the server has not said it.</returns>

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.Redis.Specs;
 /// <summary>Checks the settings and the password of a spec, and formats them as lines of <c>redis.conf</c>.</summary>
 internal sealed class RedisSettings(RedisSpec spec)
 {
-    private static readonly string[] _reserved = ["port", "bind", "dir", "daemonize", "logfile"];
+    private static readonly string[] _reserved = ["port", "bind", "dir", "daemonize"];
 
     /// <summary>The password, however the spec gives it; null for none.</summary>
     public string? Password => Passwords.FirstOrDefault();
@@ -14,6 +14,9 @@ internal sealed class RedisSettings(RedisSpec spec)
     public bool IsLoginOff => !spec.Authentication || (Password is null && MentionsPassword);
 
     public string? PrimaryPassword => Find("masterauth");
+
+    /// <summary>Empty for the standard output.</summary>
+    public string LogFile => Find("logfile")?.Trim().Trim('"', '\'') ?? "";
 
     public string? IncludedFile => Find("include")?.Trim().Trim('"', '\'');
 
@@ -37,7 +40,7 @@ internal sealed class RedisSettings(RedisSpec spec)
         spec.Settings.Select(setting => KeyValuePair.Create(setting.Key.ToLowerInvariant(), setting.Value));
 
     private IEnumerable<KeyValuePair<string, string>> Others =>
-        All.Where(setting => setting.Key is not ("requirepass" or "masterauth" or "include"));
+        All.Where(setting => setting.Key is not ("requirepass" or "masterauth" or "include" or "logfile"));
 
     public IEnumerable<string> FindProblems()
     {

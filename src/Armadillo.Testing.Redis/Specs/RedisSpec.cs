@@ -111,8 +111,7 @@ public sealed record RedisSpec : ITopologySpec
     /// <list type="bullet">
     /// <item><description>The setting <c>requirepass</c> and the argument <c>--requirepass</c> do the same as <c>Password</c>; different
     /// values are an error.</description></item>
-    /// <item><description>The kit reserves the settings <c>port</c>, <c>bind</c>, <c>dir</c>, <c>daemonize</c> and
-    /// <c>logfile</c>.</description></item>
+    /// <item><description>The kit reserves the settings <c>port</c>, <c>bind</c>, <c>dir</c> and <c>daemonize</c>.</description></item>
     /// <item><description><c>Arguments</c> override <c>Settings</c>, can repeat a directive, and can contain
     /// placeholders.</description></item>
     /// <item><description>Passwords and <c>user</c> directives go into a private file, which is deleted even when the logs are

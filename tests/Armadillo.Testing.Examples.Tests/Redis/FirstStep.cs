@@ -17,7 +17,7 @@ public sealed class ContainerTests
         await using var flushed = new RedisContainer();
         await Task.WhenAll(kept.StartAsync(), flushed.StartAsync());
         await using var keptClient = await ConnectionMultiplexer.ConnectAsync(kept.ConnectionString);
-        await using var flushedClient = await ConnectionMultiplexer.ConnectAsync(flushed.ConnectionString);
+        await using var flushedClient = await ConnectionMultiplexer.ConnectAsync($"{flushed.ConnectionString},allowAdmin=true");
         await keptClient.GetDatabase().StringIncrementAsync("visits");
 
         await flushedClient.GetDatabase().ExecuteAsync("FLUSHALL");

@@ -142,7 +142,10 @@ public sealed class FullDiskTests
         new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromSql("CREATE TABLE sales (id integer)")] });
 
     [AllowDiskFaults]
-    private sealed class Cache : TopologyFixture<RedisSpec>;
+    private sealed class Cache : TopologyFixture<RedisSpec>
+    {
+        protected override RedisSpec Configure(RedisSpec spec) => spec with { Arguments = ["--appendonly", "yes", "--appendfsync", "no"] };
+    }
 
     [AllowDiskFaults]
     private sealed class Registry() : SystemFixture(new EtcdSpec())

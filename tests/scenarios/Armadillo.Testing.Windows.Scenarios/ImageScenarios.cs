@@ -14,6 +14,7 @@ public sealed class ImageScenarios
         await system.StartAsync();
         var redis = system.GetServer<RedisServer>();
         await redis.ExecuteAsync("SET", "animal", "armadillo");
+        await redis.ExecuteAsync("SAVE");
 
         await redis.Instance.KillAsync();
         Assert.Equal(ProcessSignal.Kill, redis.Instance.LastExit!.Signal);

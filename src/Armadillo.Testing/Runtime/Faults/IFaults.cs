@@ -197,8 +197,8 @@ public interface IFaults
     /// once.</description>
     /// </item>
     /// <item>
-    /// <term>Redis</term> <description>During the fault: acknowledges the write that fails, then responds with <c>MISCONF</c>. Afterwards:
-    /// accepts writes again after about a second.</description>
+    /// <term>Redis</term> <description>During the fault: responds with <c>MISCONF</c> once it has failed to write a snapshot or, with
+    /// <c>appendonly yes</c>, a command. Afterwards: accepts writes again when it has repeated that.</description>
     /// </item>
     /// <item><term>etcd</term> <description>During the fault: exits, which is a crash; the report names the fault.</description></item>
     /// </list>

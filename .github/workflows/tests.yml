@@ -181,7 +181,7 @@ jobs:
           - { image: "postgres:17", kit: POSTGRES, project: Postgres, tests: PostgresConformanceTests.Every_kind_of_change }
           - { image: "mariadb:11", kit: MARIADB, project: MariaDb, tests: MariaDbConformanceTests.Every_kind_of_change }
           - { image: "mysql:8.4", kit: MARIADB, project: MariaDb, tests: MySqlTests.Changes_are_reset }
-          - { image: "mongo:8", kit: MONGODB, project: MongoDb, tests: ResetTests.Every_kind_of_change }
+          - { image: "mongo:8.3", kit: MONGODB, project: MongoDb, tests: ResetTests.Every_kind_of_change }
           - { image: "redis:7", kit: REDIS, project: Redis, tests: RedisResetTests.Every_kind_of_change }
           - { image: "rabbitmq:4-management", kit: RABBITMQ, project: RabbitMq, tests: RabbitMqConformanceTests.Every_kind_of_change }
     runs-on: ubuntu-24.04

@@ -160,13 +160,13 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
 
     [Fact]
     [Needs("mongod")]
-    public async Task A_transaction_waits_for_the_locks_of_a_reset()
+    public async Task A_transaction_waits_for_a_lock_no_longer_than_by_default()
     {
         var command = BsonDocument.Parse("{ getParameter: 1, maxTransactionLockRequestTimeoutMillis: 1 }");
 
         var response = await system.Database.Client.GetDatabase("admin").RunCommandAsync<BsonDocument>(command);
 
-        Assert.Equal(5000, response["maxTransactionLockRequestTimeoutMillis"]);
+        Assert.Equal(5, response["maxTransactionLockRequestTimeoutMillis"]);
     }
 
     [Fact]

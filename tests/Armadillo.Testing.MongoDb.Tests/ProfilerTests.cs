@@ -33,6 +33,9 @@ public sealed class ProfilerTests
     {
         public IMongoDatabase Shop => field ??= new MongoClient(Server.ConnectionString).GetDatabase("test");
 
+        /// <summary>The start does not depend on the log.</summary>
+        protected override MongoDbSpec Configure(MongoDbSpec spec) => spec with { Arguments = ["--logpath", "mongod.log"] };
+
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {
             await Shop.RunCommandAsync<BsonDocument>("{ profile: 2 }", cancellationToken: cancellationToken);

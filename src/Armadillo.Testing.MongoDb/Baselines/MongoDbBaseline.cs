@@ -15,6 +15,9 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
     /// <summary>The response of an application to the reset must be undone, to which it may respond again.</summary>
     private const int MaxRounds = 3;
 
+    /// <summary>After the default of 5 ms, a transaction of an application would fail while the kit holds a lock.</summary>
+    private const int LockTimeoutMilliseconds = 5000;
+
     private static readonly TimeSpan _electionTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>For the response of an application. It is short, because a system that is never idle loses it in every round.</summary>
@@ -50,6 +53,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
 
         // Writers wait meanwhile, so that the documents, the position in the oplog and the data directory are of one moment.
         await SettleTransactionsAsync(primary, cancellationToken).ConfigureAwait(false);
+        var lockTimeout = await Transactions.SetLockTimeoutAsync(primary, LockTimeoutMilliseconds, cancellationToken).ConfigureAwait(false);
         try
         {
             await primary.RunAsync(MongoConnection.Admin, new() { { "fsync", 1 }, { "lock", true } }, cancellationToken)
@@ -64,6 +68,8 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         {
             await UnlockAsync(Topology[primary.Name]).ConfigureAwait(false);
         }
+
+        await Transactions.SetLockTimeoutAsync(primary, lockTimeout, cancellationToken).ConfigureAwait(false);
 
         // After a failover, the new primary must have the position of the baseline in its oplog.
         await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
@@ -213,7 +219,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
             var streams = HasApplication && round < MaxRounds
                 ? await ChangeStreams.FindAsync(primary, cancellationToken).ConfigureAwait(false)
                 : null;
-            var change = await _data.RestoreAsync(primary, HasApplication, RestoresRowOrder, cancellationToken).ConfigureAwait(false);
+            var change = await RestoreDataAsync(primary, cancellationToken).ConfigureAwait(false);
             NoteKept(_data.Kept);
             await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
             if (change is not null)
@@ -229,6 +235,20 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
 
             await WaitForResponseAsync(cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>After an exception, the lock timeout differs from the baseline, which leads to the slow path.</summary>
+    private async Task<string?> RestoreDataAsync(MongoConnection primary, CancellationToken cancellationToken)
+    {
+        if (!HasApplication)
+        {
+            return await _data.RestoreAsync(primary, keepsNewObjects: false, RestoresRowOrder, cancellationToken).ConfigureAwait(false);
+        }
+
+        var lockTimeout = await Transactions.SetLockTimeoutAsync(primary, LockTimeoutMilliseconds, cancellationToken).ConfigureAwait(false);
+        var change = await _data.RestoreAsync(primary, keepsNewObjects: true, RestoresRowOrder, cancellationToken).ConfigureAwait(false);
+        await Transactions.SetLockTimeoutAsync(primary, lockTimeout, cancellationToken).ConfigureAwait(false);
+        return change;
     }
 
     private async Task RestartProfilersAsync(MongoConnection primary, CancellationToken cancellationToken)

@@ -22,6 +22,14 @@ internal static class Transactions
         return await AbortAsync(primary, open, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Sets how long a transaction waits for a lock before it is aborted.</summary>
+    /// <returns>The former value.</returns>
+    public static async Task<int> SetLockTimeoutAsync(MongoConnection primary, int milliseconds, CancellationToken cancellationToken)
+    {
+        var command = new BsonDocument { { "setParameter", 1 }, { "maxTransactionLockRequestTimeoutMillis", milliseconds } };
+        return (await primary.RunAsync(MongoConnection.Admin, command, cancellationToken).ConfigureAwait(false))["was"].ToInt32();
+    }
+
     private static async Task<int> AbortAsync(MongoConnection primary, List<BsonValue> sessions, CancellationToken cancellationToken)
     {
         if (sessions.Count > 0)

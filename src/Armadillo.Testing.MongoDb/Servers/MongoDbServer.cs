@@ -12,8 +12,8 @@ namespace Armadillo.Testing.MongoDb;
 /// <list type="bullet">
 /// <item><description>While an application is running, new collections and indexes stay, and the collections are emptied. Otherwise they
 /// are dropped. What is proven to be a test's is removed even then.</description></item>
-/// <item><description>A transaction waits up to 5 s for a lock (<c>maxTransactionLockRequestTimeoutMillis</c>) instead of 5 ms, so that no
-/// reset makes it fail.</description></item>
+/// <item><description>During a reset, an application's transaction waits up to 5 s for a lock instead of 5 ms, so that the reset does not
+/// make it fail.</description></item>
 /// <item><description>Open transactions get 1 s to end, and are then aborted. Writers wait while the baseline is
 /// captured.</description></item>
 /// <item><description>The server keeps the files of dropped collections open for snapshot reads. Whenever 150 have accumulated, the kit

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.MongoDb.Specs;
 /// <summary>Chooses between the installed MongoDB and the fallback image.</summary>
 internal static class MongoDbProduct
 {
-    public static ServerProduct Product { get; } = new("MongoDB", "MongoDb", "mongo:8")
+    public static ServerProduct Product { get; } = new("MongoDB", "MongoDb", "mongo:8.3")
     {
         HomebrewFormula = "mongodb/brew/mongodb-community",
         HasExistingServer = false,

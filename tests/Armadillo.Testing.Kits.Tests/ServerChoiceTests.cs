@@ -81,6 +81,12 @@ public sealed class ServerChoiceTests
         Assert.Equal(image, Configure<RedisSpec>("Redis", "Image=redis:7", $"Executable={executable}").Image);
 
     [Fact]
+    public void A_kit_without_existing_servers_says_so() => Assert.Contains(
+        "no setting for an existing server",
+        Assert.ThrowsAny<Exception>(() => Configure<MongoDb.MongoDbSpec>("MongoDb", "ExistingServer=mongodb://localhost:1")).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
     public void A_later_arangod_also_replaces_that_of_a_subsection() =>
         Assert.True(Configure<ClusterSpec>("ArangoDb", "Cluster:Arangod=docker:arangodb", "Arangod=emulator").Arangod!.IsEmulator);
 

@@ -166,7 +166,8 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
             var clock = Deadline.GetClock(TimeProvider.System);
             var version = await client.System.GetVersionAsync().WaitAsync(ConnectTimeout, clock).ConfigureAwait(false);
             versionNumber = version.Version;
-            if (Version.TryParse(version.APIVersion, out var apiVersion))
+            var apiVersion = EngineClient.ChooseApiVersion(version);
+            if (apiVersion is not null)
             {
                 client.Dispose();
                 client = EngineClient.Create(_tunnel?.GetLocalAddress(address) ?? address, apiVersion);

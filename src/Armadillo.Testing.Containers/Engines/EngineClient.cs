@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using Docker.DotNet;
+using Docker.DotNet.Models;
 using Docker.DotNet.NativeHttp;
 using Docker.DotNet.X509;
 
@@ -10,6 +11,20 @@ namespace Armadillo.Testing.Containers.Engines;
 [SuppressMessage("Security", "CA5359", Justification = "Only for docker contexts with SkipTLSVerify.")]
 internal static class EngineClient
 {
+    /// <summary>That of Docker 26.1. A later one may remove what this library uses.</summary>
+    private static readonly Version _newestTestedApi = new(1, 45);
+
+    /// <summary>Returns the version in the engine's range that is nearest to the newest tested one; null if it names none.</summary>
+    internal static Version? ChooseApiVersion(VersionResponse engine)
+    {
+        if (!Version.TryParse(engine.APIVersion, out var newest) || newest <= _newestTestedApi)
+        {
+            return newest;
+        }
+
+        return Version.TryParse(engine.MinAPIVersion, out var oldest) && oldest > _newestTestedApi ? oldest : _newestTestedApi;
+    }
+
     /// <param name="address">Where the engine listens.</param>
     /// <param name="version">The version that the paths of requests name. Default: none, which only some engines accept.</param>
     /// <exception cref="ProcessLaunchException">The engine uses TLS, and the certificates cannot be read.</exception>

@@ -45,6 +45,12 @@ internal sealed class EngineConnection(
     /// <summary>Whether SELinux separates containers from the files of this machine.</summary>
     internal bool UsesSelinux { get; } = HasSecurityOption(information, "selinux");
 
+    /// <summary>
+    /// The user namespace of containers; null for the engine's default. With <c>userns-remap</c>, Docker refuses the host's network and
+    /// processes in any other than the host's, and mounted files would have another owner.
+    /// </summary>
+    internal string? UserNamespace { get; } = HasSecurityOption(information, "userns") ? "host" : null;
+
     /// <summary>Whether it is Podman.</summary>
     internal bool IsPodman { get; } = version.Components?.Any(component => component.Name?.Contains("Podman", StringComparison.OrdinalIgnoreCase) == true) == true;
 

@@ -67,7 +67,7 @@ internal static partial class ContainerParameters
                 .Select(sharedResources.CreateMount),
         ],
         Binds = [.. GetMounts(container, connection).Where(mount => HasBindOptions(mount) && connection.Sees(mount.Source)).Select(mount => $"{mount.Source}:{mount.Target}:{string.Join(',', mount.GetOptions())}")],
-        UsernsMode = KeepsHostUser(container, connection) ? "keep-id" : null!,
+        UsernsMode = KeepsHostUser(container, connection) ? "keep-id" : connection.UserNamespace!,
 
         // Not process 1 of its container, so unhandled signals end it as usual, and its exit status is exact.
         PidMode = container.Spec.RunsAsInitProcess || !connection.SharesProcesses ? null! : "host",

@@ -116,7 +116,7 @@ internal sealed class HostCopies(EngineConnection connection, SharedResources sh
             Platform = (launch.Container.Spec.Settings as EngineSettings)?.Platform!,
             Entrypoint = ["true"],
             Labels = connection.GetLabels(name),
-            HostConfig = new HostConfig { NetworkMode = "none", Mounts = [shared.CreateMount(mount)] },
+            HostConfig = new() { NetworkMode = "none", UsernsMode = connection.UserNamespace!, Mounts = [shared.CreateMount(mount)] },
         }).ConfigureAwait(false);
         try
         {

@@ -137,6 +137,7 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
             HostConfig = new HostConfig
             {
                 NetworkMode = network,
+                UsernsMode = connection.UserNamespace!,
                 PortBindings = ports.ToDictionary(
                     port => port, _ => (IList<PortBinding>)[ContainerParameters.CreateDynamicPortBinding(connection, launch.Container)]),
             },

@@ -3,7 +3,7 @@ using Armadillo.Testing.Containers.Launch;
 
 namespace Armadillo.Testing.Containers.Tests.Engines;
 
-/// <summary>Where an engine on another machine publishes ports. These connections have no client, and send nothing.</summary>
+/// <summary>What is asked of an engine, such as where it publishes ports. These connections have no client, and send nothing.</summary>
 public sealed class PublishingTests : ContainerTest
 {
     [Theory]
@@ -30,6 +30,25 @@ public sealed class PublishingTests : ContainerTest
 
         Assert.Matches("publish its ports on 192.0.2.1, where other machines .*ListenAddress", failure.Message);
     }
+
+    [Theory]
+    [InlineData("name=userns", "host")]
+    [InlineData("name=seccomp,profile=builtin", null)]
+    public void An_engine_that_remaps_users_gets_containers_in_the_namespace_of_the_host(string option, string? expected)
+    {
+        var address = new EngineAddress(new Uri("tcp://127.0.0.1:2375"), "test");
+
+        var connection = new EngineConnection(null!, address, new(), new() { SecurityOptions = [option] }, null, HostLabels.Create());
+
+        Assert.Equal(expected, connection.UserNamespace);
+    }
+
+    [Theory]
+    [InlineData("1.12", "1.41", "1.41")]
+    [InlineData("1.44", "1.56", "1.45")]
+    [InlineData("1.50", "1.60", "1.50")]
+    public void The_API_version_is_the_newest_tested_one_that_the_engine_allows(string oldest, string newest, string expected) =>
+        Assert.Equal(expected, $"{EngineClient.ChooseApiVersion(new() { MinAPIVersion = oldest, APIVersion = newest })}");
 
     private static async Task<EngineConnection> DescribeAsync(string engine)
     {

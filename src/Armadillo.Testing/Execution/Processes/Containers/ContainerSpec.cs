@@ -95,7 +95,7 @@ public sealed record ContainerSpec
     /// <remarks>
     /// If an argument or environment variable of a container outside the host's network contains the address of a server on the host's
     /// 127.0.0.1, the start fails. A container's fixed port is exempt, because that address may be meant for a browser. On Debian 12,
-    /// Podman's <c>dnsname</c> plugin is in the package <c>golang-github-containernetworking-plugin-dnsname</c>.
+    /// the <c>dnsname</c> plugin for Podman's CNI networks is in <c>golang-github-containernetworking-plugin-dnsname</c>.
     /// </remarks>
     public ContainerNetwork Network { get; init; }
 

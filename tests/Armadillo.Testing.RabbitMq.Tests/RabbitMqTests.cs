@@ -75,16 +75,18 @@ public sealed class RabbitMqUserTests(RabbitMqServer server)
         Assert.Equal([new("orders", 0)], await server.GetQueueLengthsAsync());
     }
 
-    [Fact]
-    public async Task An_item_of_the_definitions_that_the_server_refuses_is_named_with_the_reason()
+    [Theory]
+    [InlineData("parameters", "'component': 'shovel', 'name': 'mover', 'value': {}", "'mover' among the parameters.*shovel")]
+    [InlineData("exchanges", "'name': 'events', 'type': 'TOPIC', 'durable': true", "'events' among the exchanges.*unknown exchange type")]
+    [InlineData("bindings", "'source': 'amq.topic', 'destination': 'typo', 'destination_type': 'queue', 'routing_key': ''", "'typo'")]
+    public async Task An_item_of_the_definitions_that_the_server_does_not_import_is_named(string section, string item, string message)
     {
-        var definitions = JsonNode.Parse(
-            """{ "parameters": [{ "vhost": "orders", "component": "shovel", "name": "mover", "value": {} }] }""");
+        var definitions = JsonNode.Parse($"{{ '{section}': [{{ 'vhost': 'orders', {item} }}] }}".Replace('\'', '"'))!.AsObject();
 
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => DefinitionImport.RunAsync(server.Api, definitions!.AsObject(), CancellationToken.None));
+            () => DefinitionImport.RunAsync(server.Api, definitions, CancellationToken.None));
 
-        Assert.Matches("'mover' among the parameters.*shovel", failure.Message);
+        Assert.Matches(message, failure.Message);
     }
 
     [Fact]

@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using Docker.DotNet;
-using Docker.DotNet.Models;
 using Docker.DotNet.NativeHttp;
 using Docker.DotNet.X509;
+using VersionResponse = Docker.DotNet.Models.VersionResponse;
 
 namespace Armadillo.Testing.Containers.Engines;
 

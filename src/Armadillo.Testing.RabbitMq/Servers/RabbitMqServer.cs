@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Existing;
 using Armadillo.Testing.RabbitMq.Protocol;
@@ -119,8 +120,13 @@ public sealed class RabbitMqServer : IDisposable, IRecordableResource
             return await _lease.CreateTestHostAsync(name, cancellationToken).ConfigureAwait(false);
         }
 
+        var main = await Api.GetAsync(["vhosts", MainVirtualHost], cancellationToken).ConfigureAwait(false);
+        var settings = (string?)main["default_queue_type"] is { } type and not "undefined"
+            ? new JsonObject { ["default_queue_type"] = type }
+            : [];
+
         // The spec or its definitions may have chosen such a name.
-        if (!await Api.TryCreateAsync(["vhosts", name], [], cancellationToken).ConfigureAwait(false))
+        if (!await Api.TryCreateAsync(["vhosts", name], settings, cancellationToken).ConfigureAwait(false))
         {
             return await CreateEmptyVirtualHostAsync(cancellationToken).ConfigureAwait(false);
         }

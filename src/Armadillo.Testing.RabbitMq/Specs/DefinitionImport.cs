@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
 /// <summary>Imports the definitions of a spec. A server that loads them itself would start despite an item that it refuses.</summary>
-internal static class DefinitionImport
+internal static partial class DefinitionImport
 {
     /// <exception cref="InvalidOperationException">The server has refused an item.</exception>
     public static async Task RunAsync(ManagementApi api, JsonObject definitions, CancellationToken cancellationToken)
@@ -26,6 +27,27 @@ internal static class DefinitionImport
 
             throw;
         }
+
+        if (definitions["bindings"] is JsonArray { Count: > 0 } bindings)
+        {
+            await CheckBindingsAsync(api, bindings, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Version 3 skips a binding without an error if one of its ends is missing.</summary>
+    private static async Task CheckBindingsAsync(ManagementApi api, JsonArray bindings, CancellationToken cancellationToken)
+    {
+        var imported = await api.ListAsync(api.GetScopedPath("bindings"), cancellationToken).ConfigureAwait(false);
+
+        // No version imports a queue with a generated name, which has ended with its client anyway.
+        var wanted = bindings.Where(binding => !$"{binding!["destination"]}".StartsWith("amq.gen-", StringComparison.Ordinal));
+        if (wanted.Select(Describe).Except(imported.Select(Describe)).FirstOrDefault() is { } missing)
+        {
+            throw new InvalidOperationException($"the {missing} cannot be imported, because the definitions lack one of its ends.");
+        }
+
+        string Describe(JsonNode? binding) =>
+            $"binding from '{binding!["source"]}' to '{binding["destination"]}' in virtual host '{api.Scope ?? $"{binding["vhost"]}"}'";
     }
 
     private static async Task ImportAloneAsync(ManagementApi api, string section, JsonNode item, CancellationToken cancellationToken)
@@ -40,8 +62,14 @@ internal static class DefinitionImport
             var name = item["name"] ?? item["user"] ?? item["destination"];
             throw new InvalidOperationException(
                 $"the item '{name}' among the {section} of the definitions cannot be imported. Correct it, or add the plugin that it "
-                + $"needs to Plugins. {e.Message}",
+                + $"needs to Plugins. {CharacterCodes().Replace(e.Message, Decode)}",
                 e);
         }
     }
+
+    private static string Decode(Match codes) => string.Concat(JsonNode.Parse(codes.Value)!.AsArray().Select(code => (char)(int)code!));
+
+    /// <summary>Version 3 writes the text of some reasons as a list of numbers.</summary>
+    [GeneratedRegex(@"\[(?:[0-9]{2,3},){9,}[0-9]{2,3}\]")]
+    private static partial Regex CharacterCodes();
 }

@@ -22,7 +22,7 @@ internal sealed class ShopCache() : SystemFixture(new RedisSpec())
 
     public static async Task<RedisResult> RunAsync(string address, string command, params object[] arguments)
     {
-        await using var connection = await ConnectionMultiplexer.ConnectAsync(address);
+        await using var connection = await ConnectionMultiplexer.ConnectAsync($"{address},allowAdmin=true");
         return await connection.GetDatabase().ExecuteAsync(command, arguments);
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Existing;
 using Armadillo.Testing.RabbitMq.Protocol;
@@ -22,8 +23,6 @@ namespace Armadillo.Testing.RabbitMq;
 /// <item><description>The reset waits until consumers have acknowledged their messages; it cannot wait for consumers that acknowledge
 /// automatically. A quorum queue reports these numbers every 200 ms, so one with consumers delays each reset until its next
 /// report.</description></item>
-/// <item><description>If the kit's user has no permissions in a virtual host, it is granted them for the duration of the
-/// reset.</description></item>
 /// </list>
 /// </remarks>
 [ExclusiveAccess]
@@ -40,7 +39,7 @@ public sealed class RabbitMqServer : IDisposable, IRecordableResource
         Topology = topology;
         Instance = instance;
         _lease = instance.Plan.Lease as RabbitMqLease;
-        Api = _lease?.Api ?? new ManagementApi(Login.Of(instance));
+        Api = _lease?.Api ?? new ManagementApi(Login.OfKit(instance));
     }
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
@@ -121,13 +120,18 @@ public sealed class RabbitMqServer : IDisposable, IRecordableResource
             return await _lease.CreateTestHostAsync(name, cancellationToken).ConfigureAwait(false);
         }
 
+        var main = await Api.GetAsync(["vhosts", MainVirtualHost], cancellationToken).ConfigureAwait(false);
+        var settings = (string?)main["default_queue_type"] is { } type and not "undefined"
+            ? new JsonObject { ["default_queue_type"] = type }
+            : [];
+
         // The spec or its definitions may have chosen such a name.
-        if (!await Api.TryCreateAsync(["vhosts", name], [], cancellationToken).ConfigureAwait(false))
+        if (!await Api.TryCreateAsync(["vhosts", name], settings, cancellationToken).ConfigureAwait(false))
         {
             return await CreateEmptyVirtualHostAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        await Api.GrantAllAsync(name, Instance.Access["user"], cancellationToken).ConfigureAwait(false);
+        await DefinitionCopy.CopyPermissionsAsync(Api, MainVirtualHost, name, cancellationToken).ConfigureAwait(false);
         return name;
     }
 }

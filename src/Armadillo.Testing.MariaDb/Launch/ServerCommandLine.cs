@@ -86,7 +86,7 @@ internal static partial class ServerCommandLine
         ];
     }
 
-    /// <summary>Returns what the image of a version of MariaDB sets in its option file, and the server took as its default in 11.5.</summary>
+    /// <summary>Returns the collation that the images of MariaDB 11.3 and 11.4 set. It became the server's default in 11.5.</summary>
     /// <param name="version">The output of <c>--version</c>.</param>
     public static string[] GetCollationOptions(string version) =>
         VersionWithOldCollation().IsMatch(version) ? ["--character-set-collations=utf8mb4=utf8mb4_uca1400_ai_ci"] : [];

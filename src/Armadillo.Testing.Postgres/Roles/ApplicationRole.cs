@@ -44,7 +44,7 @@ internal sealed class ApplicationRole(PostgresAccess access, string name)
             // Code may keep state in the process, such as a counter, so a second run would have another result.
             var problem = $"No migration has created the role {name} of {nameof(PostgresSpec.ApplicationUser)}. "
                 + $"Begin the Migrations with SqlMigration.FromSql({QuoteCreation()}).";
-            throw new MigrationException(firstFailure is null ? problem : $"{firstFailure.Message}\n{problem}", firstFailure);
+            throw new MigrationException(firstFailure is null ? problem : $"{problem}\n{firstFailure.Message}", firstFailure);
         }
 
         server.AddNote(new Note($"no migration has created the role {name}, so they run again with it"));

@@ -87,3 +87,27 @@ public sealed class PgBouncerTests : ServerTestBase
         Assert.True(stop.IsClean, string.Join("; ", stop.Instances));
     }
 }
+
+[Needs("pgbouncer")]
+public sealed class PgBouncerFaultTests(PgBouncerFaultTests.Pooled fixture, IFaults faults) : IClassFixture<PgBouncerFaultTests.Pooled>
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_login_that_a_fault_has_failed_does_not_refuse_the_next_test(int round)
+    {
+        var pooled = fixture.Server.PgBouncer!.Access["connectionString"];
+        Assert.Equal(round, await ChosenNamesTests.QueryAsync(pooled, $"SELECT {round}"));
+
+        await fixture.Server.PgBouncerConsole!.ExecuteAsync("RECONNECT");
+        await faults.ResetConnectionsAsync(fixture.Server.Instance.Connections.Requests());
+
+        await Assert.ThrowsAnyAsync<NpgsqlException>(() => ChosenNamesTests.QueryAsync(pooled, "SELECT 1"));
+    }
+
+    public sealed class Pooled : PostgresFixture
+    {
+        protected override PostgresSpec Configure(PostgresSpec spec) =>
+            spec with { PgBouncer = true, PgBouncerSettings = new Dictionary<string, string> { ["query_wait_timeout"] = "1" } };
+    }
+}

@@ -6,9 +6,6 @@ internal sealed class SpecFixture : PostgresFixture
     public SpecFixture(PostgresSpec server, string schema) =>
         InitialSpec = server with { Migrations = [.. server.Migrations, SqlMigration.FromSql(schema)], CacheMigrations = false };
 
-    public static string ReadWarnings(Topology topology) => string.Join('\n', topology.Events.Events.OfType<Note>()
-        .Select(note => note.Text).Where(text => text.StartsWith("warning: ", StringComparison.Ordinal)));
-
     /// <summary>Runs SQL in the main database, and returns the first value as text.</summary>
     public async Task<string> QueryAsync(string sql) => $"{await Server.Queue.MainDatabase.ExecuteScalarAsync<object>(sql)}";
 }

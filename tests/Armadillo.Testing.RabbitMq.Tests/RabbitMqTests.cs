@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Text;
 using System.Text.Json.Nodes;
-using Armadillo.Testing.RabbitMq.Specs;
+using Armadillo.Testing.RabbitMq.Protocol;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -79,6 +79,7 @@ public sealed class RabbitMqUserTests(RabbitMqServer server)
     [InlineData("parameters", "'component': 'shovel', 'name': 'mover', 'value': {}", "'mover' among the parameters.*shovel")]
     [InlineData("exchanges", "'name': 'events', 'type': 'TOPIC', 'durable': true", "'events' among the exchanges.*unknown exchange type")]
     [InlineData("bindings", "'source': 'amq.topic', 'destination': 'typo', 'destination_type': 'queue', 'routing_key': ''", "'typo'")]
+    [InlineData("queues", "'name': 'amq.retry', 'durable': true", "'amq.retry'.*reserved")]
     public async Task An_item_of_the_definitions_that_the_server_does_not_import_is_named(string section, string item, string message)
     {
         var definitions = JsonNode.Parse($"{{ '{section}': [{{ 'vhost': 'orders', {item} }}] }}".Replace('\'', '"'))!.AsObject();

@@ -3,7 +3,7 @@ using Armadillo.Testing.MariaDb.Sql;
 
 namespace Armadillo.Testing.MariaDb.Scripts;
 
-/// <summary>Notices migrations that switch to a database of their own, as many dumps do.</summary>
+/// <summary>Notices results of migrations that a copy of the main database would lack.</summary>
 internal static class MigrationResult
 {
     /// <summary>Returns the other databases with tables, on a server that the library has started and migrated.</summary>
@@ -32,5 +32,18 @@ internal static class MigrationResult
         }
 
         return filled.FindAll(name => name != own);
+    }
+
+    /// <summary>Returns whether the binary log would refuse a function that a migration has created with other settings.</summary>
+    public static async Task<bool> HasUncopyableFunctionAsync(ServerContext server, CancellationToken cancellationToken)
+    {
+        const string Query = """
+            SELECT 1 FROM information_schema.routines
+            WHERE @@log_bin AND NOT @@log_bin_trust_function_creators AND routine_type = 'FUNCTION' AND routine_schema <> 'sys'
+                AND is_deterministic = 'NO' AND sql_data_access IN ('CONTAINS SQL', 'MODIFIES SQL DATA')
+            """;
+        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+        return await session.QueryAsync(Query, cancellationToken).ConfigureAwait(false) is [_, ..];
     }
 }

@@ -7,11 +7,15 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// <summary>What a test can leave in PgBouncer: settings, databases that are paused or disabled, and the state of sessions.</summary>
 internal sealed class PgBouncerBaseline(Topology topology, Instance instance, PgBouncerConsole console) : ServerBaseline(topology, instance)
 {
+    private const int MaxLoginAttempts = 20;
+
+    private static readonly TimeSpan _loginInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly PgBouncerDatabases _databases = new(instance, console);
     private IReadOnlyList<string> _state = [];
     private object? _run;
+    private int _eventCount;
 
     /// <summary>Returns a new one for the PgBouncer of a server; null when it has none.</summary>
     public static PgBouncerBaseline? Of(PostgresServer server) =>
@@ -20,6 +24,7 @@ internal sealed class PgBouncerBaseline(Topology topology, Instance instance, Pg
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         _run = Instance.GetLastRun();
+        _eventCount = Topology.Events.Events.Count;
         _state = await DumpAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -35,6 +40,11 @@ internal sealed class PgBouncerBaseline(Topology topology, Instance instance, Pg
         if ((await DumpAsync(cancellationToken).ConfigureAwait(false)).Except(_state).FirstOrDefault() is { } change)
         {
             return $"the test left {change}";
+        }
+
+        if (TakeDisturbances() && !await TryLogInAsync(cancellationToken).ConfigureAwait(false))
+        {
+            return "its logins to the server keep failing";
         }
 
         await EndSessionsAsync(cancellationToken).ConfigureAwait(false);
@@ -89,6 +99,42 @@ internal sealed class PgBouncerBaseline(Topology topology, Instance instance, Pg
             .. databases,
             .. console.IsPausedAsWhole ? ["all databases paused"] : Array.Empty<string>(),
         ];
+    }
+
+    /// <summary>Returns whether anything has happened since the last call that may have failed a login, such as a fault.</summary>
+    private bool TakeDisturbances()
+    {
+        var events = Topology.Events.Events;
+        var first = Interlocked.Exchange(ref _eventCount, events.Count);
+        return events.Skip(first).Any(happened => happened is not (TestStarted or TestEnded or Testing.Note));
+    }
+
+    /// <summary>After a failed login to the server, a pool refuses its next client, however late, and only then tries again.</summary>
+    private async Task<bool> TryLogInAsync(CancellationToken cancellationToken)
+    {
+        var login = new NpgsqlConnectionStringBuilder(Instance.Plan.DirectAccess["connectionString"]) { Pooling = false, Enlist = false };
+        var source = NpgsqlDataSource.Create(login);
+        await using var closesSource = source.ConfigureAwait(false);
+        for (var attempt = 0; attempt < MaxLoginAttempts; attempt++)
+        {
+            try
+            {
+                using var command = source.CreateCommand("SELECT 1");
+                await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+                return true;
+            }
+            catch (NpgsqlException e) when (e.Message.Contains("login has been failing", StringComparison.Ordinal) || e.SqlState is null)
+            {
+                await Task.Delay(_loginInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            }
+            catch (PostgresException)
+            {
+                // The server's own error, which its reset deals with.
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Keeps what a client has left in a session, such as a <c>SET</c>, from the next test. Clients stay connected.</summary>

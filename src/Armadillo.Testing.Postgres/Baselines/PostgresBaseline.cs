@@ -3,7 +3,6 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Replication;
-using Armadillo.Testing.Postgres.Roles;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
@@ -373,12 +372,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         {
             var lent = await server.KeptConnections.BorrowAsync(server.Queue.MainDatabase.Name, cancellationToken).ConfigureAwait(false);
             await using var returnsConnection = lent.ConfigureAwait(false);
-            await server.Spec.RoleCheck.ThrowIfUnknownAsync(server.Access.Names, lent.Connection, cancellationToken).ConfigureAwait(false);
-            if (server.Spec.HasOrdinaryOwner)
-            {
-                await OrdinaryOwner.TakeOverAsync(server.Access.Names, lent.Connection, cancellationToken).ConfigureAwait(false);
-            }
-
+            await server.Spec.RoleCheck.EnforceAsync(server.Access.Names, lent.Connection, cancellationToken).ConfigureAwait(false);
             lent.Complete();
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.InvalidCatalogName)

@@ -99,7 +99,6 @@ internal static class PgBouncerBuilder
             ["max_client_conn"] = "1000",
             ["server_login_retry"] = "0.05",
             ["query_wait_timeout"] = "5",
-            ["ignore_startup_parameters"] = "extra_float_digits",
         };
         foreach (var (name, value) in changedSettings)
         {

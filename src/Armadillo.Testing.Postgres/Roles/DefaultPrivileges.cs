@@ -29,7 +29,7 @@ internal static class DefaultPrivileges
                 FROM pg_proc WHERE oid >= 16384 AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
         SELECT pg_get_userbyid(defaclrole)::text, min(name)
         FROM pg_default_acl JOIN objects ON kind = defaclobjtype::text AND defaclnamespace IN (0, space)
-        WHERE pg_get_userbyid(owner) = {SqlText.Literal(names.User)}
+        WHERE pg_get_userbyid(owner) = {SqlText.Literal(names.User)} AND pg_get_userbyid(defaclrole) <> '{OrdinaryOwner.Role}'
             AND (defaclrole, kind) NOT IN (SELECT owner, kind FROM objects)
             AND (EXISTS (
                     SELECT grantee, privilege_type FROM aclexplode(defaclacl) WHERE grantee NOT IN (defaclrole, owner)

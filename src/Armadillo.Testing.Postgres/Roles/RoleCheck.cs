@@ -7,23 +7,23 @@ namespace Armadillo.Testing.Postgres.Roles;
 /// <param name="user">The <c>User</c> of the spec.</param>
 /// <param name="applicationUser">Its <c>ApplicationUser</c>, which may name the owner.</param>
 /// <param name="isExistingServer">Whether others run the server.</param>
-internal sealed class RoleCheck(string? user, string? applicationUser, bool isExistingServer)
+/// <param name="hasOrdinaryOwner">Whether the owner is a superuser only here.</param>
+internal sealed class RoleCheck(string? user, string? applicationUser, bool isExistingServer, bool hasOrdinaryOwner)
 {
-    /// <summary>Checks the main database after the migrations.</summary>
+    /// <summary>Makes the policies of the main database hold as in production.</summary>
     /// <exception cref="MigrationException">Tests would run with other rights than production.</exception>
-    public async Task ThrowIfUnknownAsync(Instance server, CancellationToken cancellationToken)
+    public async Task EnforceAsync(Instance server, CancellationToken cancellationToken)
     {
         var access = PostgresAccess.FromInstance(server);
         var connection = await access.OpenForResetAsync(access.Names.MainDatabase, cancellationToken).ConfigureAwait(false);
         await using var closesConnection = connection.ConfigureAwait(false);
-        await ThrowIfUnknownAsync(access.Names, connection, cancellationToken).ConfigureAwait(false);
+        await EnforceAsync(access.Names, connection, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Checks the database of a connection.</summary>
-    /// <exception cref="MigrationException">Tests would run with other rights than production.</exception>
-    public async Task ThrowIfUnknownAsync(PostgresNames names, NpgsqlConnection connection, CancellationToken cancellationToken)
+    /// <inheritdoc cref="EnforceAsync(Instance, CancellationToken)"/>
+    public async Task EnforceAsync(PostgresNames names, NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        const string Query = "SELECT EXISTS (TABLE pg_policy), EXISTS (TABLE pg_default_acl)";
+        const string Query = "SELECT EXISTS (SELECT FROM pg_class WHERE relrowsecurity), EXISTS (TABLE pg_default_acl)";
         var found = await connection.QueryAsync(Query, row => (row.GetBoolean(0), row.GetBoolean(1)), cancellationToken)
             .ConfigureAwait(false);
         var (hasPolicies, hasDefaultPrivileges) = found[0];
@@ -31,8 +31,8 @@ internal sealed class RoleCheck(string? user, string? applicationUser, bool isEx
             && await connection.QueryAsync(ListBypassedTables(names), row => row.GetString(0), cancellationToken).ConfigureAwait(false)
                 is [var table, ..])
         {
-            throw new MigrationException($"The row-level security policies of tables such as {table} would not restrict the tests as they "
-                + $"restrict an application. {AskForApplicationUser()}");
+            throw new MigrationException($"The row-level security policies of tables such as {table} would not restrict the tests as "
+                + $"they restrict an application. {AskForApplicationUser()}");
         }
 
         // Default privileges decide nothing for an owner. Once both roles are named, the result is that of production.
@@ -40,11 +40,15 @@ internal sealed class RoleCheck(string? user, string? applicationUser, bool isEx
         if (hasDefaultPrivileges && !knowsRoles
             && await DefaultPrivileges.FindUnusedAsync(names, connection, cancellationToken).ConfigureAwait(false) is var (role, example))
         {
-            var remedy = applicationUser is null
-                ? $"If {role} runs them in production, set User = \"{role}\", and ApplicationUser too. {AskForApplicationUser()}"
-                : $"Name the role that runs them in production: set User = \"{role}\" or the name of another role in the PostgresSpec.";
+            var otherRole = applicationUser is null ? $" {AskForApplicationUser()}" : "";
             throw new MigrationException($"The default privileges for the role {role} do not apply to objects such as {example}, because "
-                + $"{names.User} runs the migrations. {remedy}");
+                + $"{names.User} runs the migrations. If {role} runs them in production, set User = \"{role}\" in the PostgresSpec, and "
+                + $"leave out a migration's CREATE ROLE for it. If not, set User = \"{user ?? PostgresNames.Default.User}\".{otherRole}");
+        }
+
+        if (hasPolicies && hasOrdinaryOwner)
+        {
+            await OrdinaryOwner.TakeOverAsync(names, connection, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -62,8 +66,7 @@ internal sealed class RoleCheck(string? user, string? applicationUser, bool isEx
     /// </summary>
     private static string ListBypassedTables(PostgresNames names) => $"""
         WITH tester AS (SELECT * FROM pg_roles WHERE rolname = {SqlText.Literal(names.User)}),
-            guarded AS (SELECT * FROM pg_class WHERE relrowsecurity AND oid IN (SELECT polrelid FROM pg_policy)
-                AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e')),
+            guarded AS (SELECT * FROM pg_class WHERE relrowsecurity AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e')),
             policies AS (SELECT polrelid, polpermissive,
                     EXISTS (SELECT FROM unnest(polroles) role WHERE role = 0 OR pg_has_role(tester.oid, role, 'USAGE')) AS applies
                 FROM pg_policy, tester)

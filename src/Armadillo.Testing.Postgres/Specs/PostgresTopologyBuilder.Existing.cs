@@ -37,7 +37,7 @@ internal static partial class PostgresTopologyBuilder
         {
             Migration.CreateReport(spec.Steps).Publish(server);
             await ((PostgresLease)server.Plan.Lease!).MigrateAsync(plan, server, token).ConfigureAwait(false);
-            await spec.RoleCheck.ThrowIfUnknownAsync(server, token).ConfigureAwait(false);
+            await spec.RoleCheck.EnforceAsync(server, token).ConfigureAwait(false);
         }
     }
 }

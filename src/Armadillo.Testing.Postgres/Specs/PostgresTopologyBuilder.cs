@@ -155,7 +155,7 @@ internal static partial class PostgresTopologyBuilder
         }
 
         await UncopiedObjects.NoteAsync(server, cancellationToken).ConfigureAwait(false);
-        await spec.RoleCheck.ThrowIfUnknownAsync(server, cancellationToken).ConfigureAwait(false);
+        await spec.RoleCheck.EnforceAsync(server, cancellationToken).ConfigureAwait(false);
     }
 
     private static List<Migration> FindDumps(PostgresSpec spec) =>

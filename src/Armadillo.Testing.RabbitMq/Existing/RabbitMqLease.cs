@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.RabbitMq.Protocol;
-using Armadillo.Testing.RabbitMq.Specs;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.RabbitMq.Existing;

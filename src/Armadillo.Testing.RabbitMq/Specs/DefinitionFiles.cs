@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
@@ -64,6 +65,6 @@ internal static class DefinitionFiles
         string[] texts = ["name", "vhost", "user", "password", "password_hash", "hashing_algorithm"];
         return section.Value is JsonArray items
             ? items.All(item => item is JsonObject && texts.All(name => item[name]?.GetValueKind() is null or JsonValueKind.String))
-            : !StartupDefinitions.Sections.Contains(section.Key);
+            : !DefinitionImport.Sections.Contains(section.Key);
     }
 }

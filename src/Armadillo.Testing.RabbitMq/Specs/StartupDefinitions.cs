@@ -16,10 +16,6 @@ internal sealed class StartupDefinitions(JsonObject content, RabbitMqSettings se
 
     private static readonly string[] _permissionSections = ["permissions", "topic_permissions"];
 
-    /// <summary>All lists, each after those that it needs.</summary>
-    public static IReadOnlyList<string> Sections { get; } =
-        ["users", "vhosts", .. _permissionSections, "global_parameters", .. _contentSections];
-
     /// <summary>The default user, unless the definitions have it with a password that the kit does not know.</summary>
     public string User => settings.User
         ?? (settings.Password is not null ? "guest" : GetUserNames().First(name => FindUser(content, name) is null));
@@ -100,7 +96,8 @@ internal sealed class StartupDefinitions(JsonObject content, RabbitMqSettings se
     /// <exception cref="SpecException">They have more than that.</exception>
     public JsonObject ForOneVirtualHost()
     {
-        var excess = Sections.Except([.. _contentSections, "vhosts"]).Where(section => GetItems(content, section).Any())
+        var excess = DefinitionImport.Sections.Except([.. _contentSections, "vhosts"])
+            .Where(section => GetItems(content, section).Any())
             .Concat(VirtualHosts.Count > 1 ? ["several virtual hosts"] : []).ToList();
         if (excess.Count > 0)
         {

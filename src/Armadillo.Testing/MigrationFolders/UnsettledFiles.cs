@@ -53,6 +53,11 @@ internal sealed class UnsettledFiles(FolderListing folder, ToolRules rules)
             return true;
         }
 
+        if (folder.IsToolGuessed && FillsGapInNumbers(file))
+        {
+            return true;
+        }
+
         if (!folder.IsToolGuessed || !MigrationNames.IsUnsupportedScript(file.Name))
         {
             return false;
@@ -60,6 +65,10 @@ internal sealed class UnsettledFiles(FolderListing folder, ToolRules rules)
 
         return MigrationNames.IsNumbered(file.Name) || !MigrationNames.IsProjectCode(file.Name);
     }
+
+    /// <summary>A migration in C# may lie beside the SQL that was generated from it, which has the same number.</summary>
+    private bool FillsGapInNumbers(FolderFile file) => Path.GetExtension(file.Name) is "" or ".cs" && MigrationNames.IsNumbered(file.Name)
+        && !folder.Steps.Exists(step => MigrationNames.GetNumber(step.File.Name) == MigrationNames.GetNumber(file.Name));
 
     private void SettleTable(FolderFile file)
     {

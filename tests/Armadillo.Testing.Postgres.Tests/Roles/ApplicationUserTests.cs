@@ -136,7 +136,9 @@ public sealed class ApplicationUserTests : ServerTestBase
             CREATE FUNCTION counted() RETURNS bigint SECURITY DEFINER RETURN (SELECT count(*) FROM notes);
             GRANT SELECT ON everyone, everything TO PUBLIC;
             CREATE ROLE dumper; ALTER DEFAULT PRIVILEGES FOR ROLE dumper GRANT SELECT ON TABLES TO support;
-            GRANT SELECT ON everyone TO support
+            GRANT SELECT ON everyone TO support;
+            ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT SELECT ON TABLES TO "Shop's app"; GRANT CREATE ON SCHEMA public TO tester;
+            CREATE PROCEDURE add_month() SECURITY DEFINER LANGUAGE sql AS 'CREATE TABLE may AS SELECT 5'
             """));
 
         const string Counts = "SELECT concat_ws(' ', counted(), (SELECT count(*) FROM everyone), (SELECT count(*) FROM everything))";
@@ -148,6 +150,7 @@ public sealed class ApplicationUserTests : ServerTestBase
         Assert.Equal(1, await database.ExecuteScalarAsync<int>(Create));
         Assert.Equal(1, await QueryAsync(server.ConnectionString, Create));
         Assert.Equal("1 1 3", await database.ExecuteScalarAsync<string>(Counts));
+        Assert.Equal(5, await database.ExecuteScalarAsync<int>("CALL add_month(); TABLE may"));
     }
 
     [Theory]

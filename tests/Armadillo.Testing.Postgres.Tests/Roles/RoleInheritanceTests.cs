@@ -1,3 +1,4 @@
+using Armadillo.Testing.Tests.Baselines;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 using static Armadillo.Testing.Postgres.Tests.Roles.ApplicationUserTests;
@@ -33,6 +34,7 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
     }
 
     [Theory]
+    [InlineData("NO FORCE ROW LEVEL SECURITY", false)]
     [InlineData("NO FORCE ROW LEVEL SECURITY; CREATE POLICY own ON t USING (false)", false)]
     [InlineData("FORCE ROW LEVEL SECURITY; CREATE POLICY own ON t TO support USING (true)", false)]
     [InlineData("FORCE ROW LEVEL SECURITY; CREATE POLICY own ON t TO support USING (true)", true)]
@@ -45,6 +47,18 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(spec));
 
         Assert.Matches("policies of tables such as t .*ApplicationUser = \"tester\"", failure.Message);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task So_do_policies_that_are_created_after_the_migrations(bool sharesData)
+    {
+        await using var tests = new TestSeries<PostgresFixture>(() => new SelfMigrating(sharesData));
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => tests.RunAsync(() => tests.Fixture.StartAsync()));
+
+        Assert.Contains("ApplicationUser = \"tester\"", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -77,5 +91,13 @@ public sealed class RoleInheritanceTests(ForeignServer foreign) : ServerTestBase
             var denial = await Assert.ThrowsAsync<PostgresException>(() => database.ExecuteAsync(sql));
             Assert.Matches($@"of {role}\. .*Postgres:InheritRoles", server.OwnerHint.ExplainFailure(denial.Message));
         }
+    }
+
+    private sealed class SelfMigrating(bool sharesData) : PostgresFixture
+    {
+        public override bool TestsShareData => sharesData;
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+            QueryAsync(ConnectionString, "CREATE TABLE t (); ALTER TABLE t ENABLE ROW LEVEL SECURITY");
     }
 }

@@ -31,6 +31,9 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData("1_a.sql|20240101_dump.sql.gz", "20240101_dump.sql.gz", MigrationTool.DbUp, "1_a.sql")]
     [InlineData("1_a.sql|99_done.sh", "99_done.sh", MigrationTool.DbUp, "1_a.sql")]
     [InlineData("1_a.sql|seed.js", "seed.js", MigrationTool.Numbered, "1_a.sql")]
+    [InlineData("1_a.sql|2_b.sql.tmpl", "2_b.sql.tmpl", MigrationTool.Numbered, "1_a.sql")]
+    [InlineData("1_a.sql|2_b", "2_b", MigrationTool.Numbered, "1_a.sql")]
+    [InlineData("1_a.sql|Script2_B.cs", "Script2_B.cs", MigrationTool.Numbered, "1_a.sql")]
     [InlineData("1_a.sql|rows.csv", "rows.csv", MigrationTool.Numbered, "1_a.sql")]
     [InlineData("2_add.sql|2_mail_rollback.sql", "2_mail_rollback.sql", MigrationTool.Numbered, "2_add.sql")]
     [InlineData("2_add.sql|2_mail_down.sql: DROP TABLE a;", "2_mail_down.sql", MigrationTool.Numbered, "2_add.sql")]
@@ -77,6 +80,7 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData("afterConnect.sql: SET search_path TO shop;|V1__a.sql", MigrationTool.Flyway)]
     [InlineData("beforeEachMigrate.sql: SET ROLE owner;|V1__a.sql", MigrationTool.Flyway)]
     [InlineData("V1__a.sql: SELECT '#[owner]';|flyway.conf: flyway.placeholderPrefix=#[", MigrationTool.Flyway)]
+    [InlineData("V2__b.pkg|V1__a.sql|flyway.conf: flyway.sqlMigrationSuffixes=.sql,.pkg", MigrationTool.Flyway)]
     public void What_only_the_tool_itself_can_do_is_refused_with_FromCode(string files, MigrationTool tool)
     {
         var expected = $@"{Write(files)[0]}.*SqlMigration\.FromCode";
@@ -124,6 +128,7 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData("1_a.sql|README.md|.gitkeep|embed.go|__init__.py|index.ts|drizzle.config.ts|meta/_journal.json", "1_a.sql")]
     [InlineData("1_a.sql: \\copy a from 'rows/a.csv'|rows/a.csv|samples/b.csv", "1_a.sql")]
     [InlineData("1_schema/a.sql|2_rows/a.sql|archive/flyway/V1__a.sql", "1_schema/a.sql 2_rows/a.sql")]
+    [InlineData("1_a.sql|1_a.cs|1_a.Designer.cs|Snapshot.cs|LICENSE", "1_a.sql")]
     [InlineData("V1__a.sql|more/V2__b.sql|flyway.conf", "V1__a.sql more/V2__b.sql")]
     [InlineData("V1__a.sql|afterConnect.sql: SET lock_timeout = '1s';", "afterConnect.sql V1__a.sql")]
     [InlineData("2_add_mail.sql|2_drill_down.sql", "2_add_mail.sql 2_drill_down.sql")]

@@ -76,7 +76,7 @@ internal static partial class MigrationNames
         @"(?<!_test|\.d|\.test|\.spec)\.(sh|bash|ps1|cmd|bat|py|rb|php|go|[cm]?[jt]s|java|kt|class|sql\.(xz|zst|bz2))$", Options)]
     private static partial Regex UnsupportedScript();
 
-    [GeneratedRegex(@"\.(sql\.(gz|xz|zst|bz2|zip)|psql|pgsql|mysql|ddl|dump|backup|sh)$", Options)]
+    [GeneratedRegex(@"\.(sql\.(gz|xz|zst|bz2|zip|tmpl|tpl|template|j2|jinja2?|erb)|psql|pgsql|mysql|ddl|dump|backup|sh)$", Options)]
     private static partial Regex OtherSqlFile();
 
     [GeneratedRegex(@"\.[ct]sv(\.gz)?$", Options)]

@@ -64,6 +64,7 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
         callbacks.RunBeforeAll();
         Run(folder, migrations, callbacks);
         callbacks.RunAfterAll();
+        RefuseOtherSuffixes(folder);
         ApplyConfiguration(folder);
     }
 
@@ -94,6 +95,16 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
             var subfolders = files.Select(file => file.Parent).Distinct().ToList();
             var advice = subfolders.Count > 1 ? ". If a subfolder is a location of its own, pass its path instead" : "";
             folder.ReportViolation([.. files], Violation + advice);
+        }
+    }
+
+    private static void RefuseOtherSuffixes(FolderListing folder)
+    {
+        var suffixes = Suffixes().Match(FlywayFile.FindConfiguration(folder)?.Text ?? "").Groups["suffix"].Captures;
+        var others = folder.Files.Where(file => folder.IsOpen(file) && !file.IsSql).ToList();
+        foreach (var file in others.Where(file => suffixes.Any(suffix => file.Name.EndsWith(suffix.Value, StringComparison.Ordinal))))
+        {
+            folder.Refuse(file, $"{file} has one of the sqlMigrationSuffixes. Run Flyway itself with SqlMigration.FromCode.");
         }
     }
 
@@ -158,4 +169,7 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
 
     [GeneratedRegex(@"^[ \t]*(flyway\.)?placeholderPrefix[ \t]*=[ \t""']*(?!\$\{)(?<prefix>[^\s""']+)", ScriptText.MarkerOptions)]
     private static partial Regex OtherPrefix();
+
+    [GeneratedRegex(@"^[ \t]*(flyway\.)?sqlMigrationSuffixes[ \t]*=([ \t""',\[]*(?<suffix>\.[\w.]+))+", ScriptText.MarkerOptions)]
+    private static partial Regex Suffixes();
 }

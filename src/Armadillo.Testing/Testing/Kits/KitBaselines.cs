@@ -8,5 +8,8 @@ internal sealed record KitBaselines(Func<IEnumerable<ServerBaseline>> Create)
     public Func<TopologySpec, bool> AppliesTo { get; init; } = static _ => true;
 }
 
+/// <summary>Examines the servers of a kit after a start that no baseline follows.</summary>
+internal sealed record KitSharedDataChecks(Func<CancellationToken, Task> RunAsync);
+
 /// <summary>Says which servers of a kit keep their data when code asks for a reset.</summary>
 internal sealed record KitResetWarnings(Func<IEnumerable<string>> Find);

@@ -1,15 +1,28 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Armadillo.Testing.RabbitMq.Protocol;
 
-namespace Armadillo.Testing.RabbitMq.Specs;
+namespace Armadillo.Testing.RabbitMq.Protocol;
 
 /// <summary>Imports the definitions of a spec. A server that loads them itself would start despite an item that it refuses.</summary>
 internal static partial class DefinitionImport
 {
+    /// <summary>All lists, each after those that it needs.</summary>
+    public static IReadOnlyList<string> Sections { get; } =
+    [
+        "users", "vhosts", "permissions", "topic_permissions", "global_parameters", "parameters", "policies", "queues", "exchanges",
+        "bindings",
+    ];
+
     /// <exception cref="InvalidOperationException">The server has refused an item.</exception>
     public static async Task RunAsync(ManagementApi api, JsonObject definitions, CancellationToken cancellationToken)
     {
+        // The server would skip it without an error. A generated name is no loss, because that queue has ended with its client.
+        var queues = (definitions["queues"] as JsonArray ?? []).Select(queue => $"{queue!["name"]}");
+        if (queues.FirstOrDefault(ReservedName().IsMatch) is { } reserved)
+        {
+            throw new InvalidOperationException($"the queue '{reserved}' cannot be imported, because the prefix amq. is reserved.");
+        }
+
         try
         {
             await api.PostAsync(api.GetScopedPath("definitions"), definitions, cancellationToken).ConfigureAwait(false);
@@ -17,7 +30,7 @@ internal static partial class DefinitionImport
         catch (InvalidOperationException)
         {
             // The server's reason does not name the item.
-            foreach (var section in StartupDefinitions.Sections)
+            foreach (var section in Sections)
             {
                 foreach (var item in definitions[section] as JsonArray ?? [])
                 {
@@ -68,6 +81,9 @@ internal static partial class DefinitionImport
     }
 
     private static string Decode(Match codes) => string.Concat(JsonNode.Parse(codes.Value)!.AsArray().Select(code => (char)(int)code!));
+
+    [GeneratedRegex(@"^amq\.(?!gen-)")]
+    private static partial Regex ReservedName();
 
     /// <summary>Version 3 writes the text of some reasons as a list of numbers.</summary>
     [GeneratedRegex(@"\[(?:[0-9]{2,3},){9,}[0-9]{2,3}\]")]

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Armadillo.Testing.RabbitMq.Wire;
 using static Armadillo.Testing.RabbitMq.Protocol.AmqpFields;
 
 namespace Armadillo.Testing.RabbitMq.Protocol;
@@ -75,12 +74,12 @@ internal sealed class AmqpConnection : IAsyncDisposable
         Task RevokeAsync() => api.DeleteAsync(["permissions", virtualHost, login.User], cancellationToken);
     }
 
-    /// <summary>Reads the version from the greeting of a server; null if it names none.</summary>
-    public static async Task<Version?> ReadVersionAsync(Uri endpoint, CancellationToken cancellationToken)
+    /// <summary>Reads the greeting of a server, without a login.</summary>
+    public static async Task<byte[]> ReadGreetingAsync(Uri endpoint, CancellationToken cancellationToken)
     {
         var connection = new AmqpConnection();
         using var client = connection._client;
-        return BrokerGreeting.FindVersion(await connection.GreetAsync(endpoint, cancellationToken).ConfigureAwait(false));
+        return await connection.GreetAsync(endpoint, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Connects to a virtual host in which the user has permissions.</summary>

@@ -45,8 +45,8 @@ internal sealed class ClosingError(string name, int code, Func<int, RequestState
 
         try
         {
-            var version = await AmqpConnection.ReadVersionAsync(endpoint, cancellationToken).ConfigureAwait(false);
-            if (FindObstacle(version) is { } obstacle)
+            var greeting = await AmqpConnection.ReadGreetingAsync(endpoint, cancellationToken).ConfigureAwait(false);
+            if (FindObstacle(BrokerGreeting.FindVersion(greeting)) is { } obstacle)
             {
                 throw new TestSkippedException(obstacle);
             }

@@ -56,6 +56,11 @@ begin_downloads() {
   if [[ $projects == *.Packages.Tests* ]] || grep -qs MongoDB.Driver $(printf '%s/*.csproj ' $projects); then
     command -v mongod >/dev/null || servers+=("mongodb mongodb=8.3.7")
   fi
+  if [[ $projects =~ \.(MongoDb|Containers)\.Tests ]]; then
+    export PATH="$PATH:$PWD/artifacts/tools/mongo-tools/bin"
+    command -v mongorestore >/dev/null || servers+=("mongo-tools mongo-tools=100.13.0")
+    command -v mongosh >/dev/null || needs_mongosh=true
+  fi
   if [ -n "${TEST_MATRIX:-}" ] && [[ $projects == *.MariaDb.Tests* ]]; then
     export OLDEST_MYSQL_DIRECTORY=$PWD/artifacts/tools/oldest-mysql/bin
     servers+=("oldest-mysql mysql-server=8.4.2 mysql-client=8.4.2")
@@ -82,12 +87,21 @@ download() {
   if [ ! -x artifacts/tools/dotnet-dump ]; then
     dotnet tool install dotnet-dump --version 10.0.750501 --tool-path artifacts/tools >/dev/null || status=1
   fi
+  { ! $needs_mongosh || install_mongosh; } &
+  local shell=$!
   for server; do scripts/install-conda-package.sh $server || status=1; done
   command -v mongod >/dev/null || [ ! -x artifacts/tools/mongodb/bin/mongod ] || ln -sf mongodb/bin/mongod artifacts/tools/mongod
   if [ -n "$postgres_tools" ]; then
     CONDA_TOOLS_DIRECTORY=$postgres_tools scripts/install-conda-package.sh newest-postgres postgresql=18.6 pgvector=0.8.1 || status=1
   fi
+  wait $shell || status=1
   return $status
+}
+
+# From MongoDB's own npm package, because neither Debian nor conda-forge has the shell.
+install_mongosh() {
+  npm install --silent --ignore-scripts --no-audit --no-fund --prefix artifacts/tools/mongodb-shell mongosh@2.14.4 \
+    && ln -sf mongodb-shell/node_modules/.bin/mongosh artifacts/tools/mongosh
 }
 
 await_downloads() { wait "$downloads" || echo "Tests that need these servers are skipped." >&2; }
@@ -98,4 +112,4 @@ remove_temporary_downloads() {
   rm -rf "$postgres_tools"
 }
 
-installation= downloads= postgres_tools=
+installation= downloads= postgres_tools= needs_mongosh=false

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.MongoDb;
@@ -194,9 +195,7 @@ public sealed class KitImageTests : ContainerTest
     public async Task A_test_has_a_MongoDB_database_in_a_container_on_a_kernel_that_needs_restartable_sequences(Engine engine)
     {
         const string Image = "armadillo-tests/mongo:8";
-        var executable = new FileInfo(Prerequisites.GetPath("mongod")) is { LinkTarget: not null } link
-            ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName
-            : Prerequisites.GetPath("mongod");
+        var executable = Resolve("mongod");
 
         // Refuses what the server refuses on such a kernel.
         var wrapper = $"""
@@ -219,6 +218,44 @@ public sealed class KitImageTests : ContainerTest
             Assert.Equal(1, await orders.CountDocumentsAsync("{}"));
         });
     }
+
+    [Theory]
+    [InlineData(Engine.Local)]
+    [InlineData(Engine.Remote)]
+    [MatrixOnly("LoadTests.A_dump_is_restored_into_the_main_database")]
+    [Needs("container-engine", "mongod", "mongodump", "mongorestore", "mongosh", "node")]
+    public async Task MongoDB_migrations_use_the_tools_of_the_image(Engine engine)
+    {
+        const string Image = "armadillo-tests/mongo-tools:8";
+        const string AddTools = """
+            for tool in mongod mongorestore node mongosh; do ln -s "$(realpath "$(command -v $tool)")" root/usr/bin/; done
+            mv root/usr/bin/mongosh.js root/usr/bin/mongosh
+            """;
+        var programs = string.Join(' ', Resolve("mongod"), Resolve("mongorestore"), Resolve("node"));
+        var modules = Path.GetFullPath("../../..", Resolve("mongosh"));
+        await DebianImage.CreateAsync(Image, programs, $"{modules} /usr/share/zoneinfo/Asia/Tokyo", script: AddTools);
+        var seed = Directory.CreateDirectory(Path.Combine(Root, "seed", "parts")).Parent!.FullName;
+        await File.WriteAllTextAsync(Path.Combine(seed, "init.js"), "load('parts/more.js');");
+        await File.WriteAllTextAsync(Path.Combine(seed, "parts", "more.js"), "db.orders.insertOne({});");
+        await UseAsync<TestMongoDb>(new MongoDbSpec { Database = "dumped" }, Engine.Local, async database =>
+        {
+            await GetOrders(database).InsertOneAsync([]);
+            using var dump = Process.Start(Resolve("mongodump"), [database.ConnectionString, "--quiet", $"--archive={Root}/shop.archive"]);
+            await dump.WaitForExitAsync();
+        });
+        MongoMigration[] migrations = [MongoMigration.FromFile($"{Root}/shop.archive"), MongoMigration.FromFile($"{seed}/init.js")];
+
+        await UseAsync<TestMongoDb>(
+            new MongoDbSpec { Image = Image, Migrations = migrations, ApplicationUser = "app" },
+            engine,
+            async database => Assert.Equal(2, await GetOrders(database).CountDocumentsAsync("{}")));
+
+        static IMongoCollection<BsonDocument> GetOrders(TestMongoDb database) =>
+            new MongoClient(database.ConnectionString).GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
+    }
+
+    private static string Resolve(string executable) =>
+        File.ResolveLinkTarget(Prerequisites.GetPath(executable), returnFinalTarget: true)?.FullName ?? Prerequisites.GetPath(executable);
 
     /// <summary>Starts the server with each engine, which is affordable for Redis.</summary>
     private async Task UseAsync<TResource>(ITopologySpec spec, Func<TResource, Task> testAsync)

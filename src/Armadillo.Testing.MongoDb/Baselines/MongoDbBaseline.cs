@@ -296,11 +296,6 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         return await server.ConnectToPrimaryAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>A write without an effect waits with its write concern for all earlier ones.</summary>
-    private Task<BsonDocument> WaitForReplicationAsync(MongoConnection primary, CancellationToken cancellationToken)
-    {
-        var command = BsonDocument.Parse("{ delete: 'nothing', deletes: [{ q: { $expr: false }, limit: 0 }] }")
-            .Add("writeConcern", new BsonDocument { { "w", server.Members.Count }, { "j", true } });
-        return primary.RunAsync(MongoConnection.Admin, command, cancellationToken);
-    }
+    private Task WaitForReplicationAsync(MongoConnection primary, CancellationToken cancellationToken) =>
+        ReplicaSet.WaitForReplicationAsync(primary, server.Members.Count, cancellationToken);
 }

@@ -13,7 +13,7 @@ internal sealed class StoredData
     private readonly MongoDbServer _server;
     private readonly Catalog _catalog;
     private readonly Predicate<string> _isOfTests;
-    private readonly Dictionary<CollectionName, StoredDocuments> _documents = [];
+    private readonly Dictionary<CollectionName, StoredDocuments> _documents;
     private readonly HashSet<CollectionName> _reordered = [];
     private readonly BsonValue _capturedPosition;
 
@@ -24,8 +24,11 @@ internal sealed class StoredData
     private UndurableChanges? _undurable;
     private bool _isRestored;
 
-    private StoredData(MongoDbServer server, Catalog catalog, BsonValue position, Predicate<string> isOfTests)
+    private StoredData(
+        MongoDbServer server, Catalog catalog, Dictionary<CollectionName, StoredDocuments> documents, BsonValue position,
+        Predicate<string> isOfTests)
     {
+        _documents = documents;
         _server = server;
         _catalog = catalog;
         _isOfTests = isOfTests;
@@ -52,16 +55,9 @@ internal sealed class StoredData
     {
         var position = await Oplog.ReadPositionAsync(primary, cancellationToken).ConfigureAwait(false);
         var catalog = await Catalog.ReadAsync(primary, server.Exclusions, withIndexes: true, cancellationToken).ConfigureAwait(false);
-        var data = new StoredData(server, catalog, position, isOfTests);
-        foreach (var (name, _) in catalog.Collections.Where(collection => !collection.Key.IsSystem && collection.Value.IsOrdinary))
-        {
-            if (await StoredDocuments.TryReadAsync(primary, name, cancellationToken).ConfigureAwait(false) is { } documents)
-            {
-                data._documents[name] = documents;
-            }
-        }
-
-        return data;
+        var names = catalog.Collections.Where(entry => !entry.Key.IsSystem && entry.Value.IsOrdinary).Select(entry => entry.Key);
+        var documents = await StoredDocuments.ReadAsync(primary, names, cancellationToken).ConfigureAwait(false);
+        return new StoredData(server, catalog, documents, position, isOfTests);
     }
 
     /// <summary>Remembers the last changes before the capture. A server that starts on the copy drops those not in its journal.</summary>

@@ -10,6 +10,12 @@ internal sealed class StoredDocuments(CollectionName name)
     /// <summary>Larger collections are not kept in memory; a change to them takes the slow path.</summary>
     private const int MaxCollectionBytes = 64 * 1024 * 1024;
 
+    /// <summary>The collections of one server may take the heap's limit divided by this. A pool has several servers.</summary>
+    private const int ShareOfHeap = 16;
+
+    /// <summary>What a document takes in memory besides its bytes.</summary>
+    private const int BytesOfEntry = 150;
+
     private const int MaxSmallCount = 1000;
 
     private const int BatchSize = 500;
@@ -22,32 +28,32 @@ internal sealed class StoredDocuments(CollectionName name)
     /// <summary>Whether it has so many documents that restoring their order would slow down the reset.</summary>
     public bool IsLarge => _documents.Count > MaxSmallCount;
 
-    /// <summary>Returns null for a collection that is too large, or that cannot be read.</summary>
-    public static async Task<StoredDocuments?> TryReadAsync(
-        MongoConnection primary, CollectionName name, CancellationToken cancellationToken)
+    /// <summary>Reads the collections that fit into memory, the smallest first. Those that cannot be read are left out.</summary>
+    public static async Task<Dictionary<CollectionName, StoredDocuments>> ReadAsync(
+        MongoConnection primary, IEnumerable<CollectionName> names, CancellationToken cancellationToken)
     {
-        var size = await primary.RunAsync(name.Database, new("dataSize", name.ToString()), cancellationToken).ConfigureAwait(false);
-        if (size["size"].ToInt64() > MaxCollectionBytes)
+        var costs = new Dictionary<CollectionName, long>();
+        foreach (var name in names)
         {
-            return null;
-        }
-
-        try
-        {
-            var stored = new StoredDocuments(name);
-            foreach (var document in await primary.ReadAsync(name.Database, new("find", name.Name), cancellationToken)
-                .ConfigureAwait(false))
+            var size = await primary.RunAsync(name.Database, new("dataSize", name.ToString()), cancellationToken).ConfigureAwait(false);
+            if (size["size"].ToInt64() <= MaxCollectionBytes)
             {
-                stored._documents[GetKey(document["_id"])] = MongoConnection.Serialize(document);
+                costs[name] = size["size"].ToInt64() + (size["numObjects"].ToInt64() * BytesOfEntry);
             }
+        }
 
-            return stored;
-        }
-        catch (Exception e) when (e is InvalidOperationException or ArgumentException or FormatException)
+        var collections = new Dictionary<CollectionName, StoredDocuments>();
+        var budget = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / ShareOfHeap;
+        foreach (var (name, cost) in costs.OrderBy(collection => collection.Value))
         {
-            // The server stores documents that the BSON library refuses, such as those with a field name twice.
-            return null;
+            budget -= cost;
+            if (budget >= 0 && await TryReadAsync(primary, name, cancellationToken).ConfigureAwait(false) is { } documents)
+            {
+                collections[name] = documents;
+            }
         }
+
+        return collections;
     }
 
     /// <summary>Puts back those of the given documents that differ. No other document is read or written.</summary>
@@ -112,6 +118,27 @@ internal sealed class StoredDocuments(CollectionName name)
     {
         await DeleteAsync(primary, documents.Select(bytes => Parse(bytes)["_id"]), cancellationToken).ConfigureAwait(false);
         await ReplaceAsync(primary, documents, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<StoredDocuments?> TryReadAsync(
+        MongoConnection primary, CollectionName name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var stored = new StoredDocuments(name);
+            var find = new BsonDocument { { "find", name.Name }, { "batchSize", BatchSize } };
+            await foreach (var document in primary.StreamAsync(name.Database, find, cancellationToken).ConfigureAwait(false))
+            {
+                stored._documents[GetKey(document["_id"])] = MongoConnection.Serialize(document);
+            }
+
+            return stored;
+        }
+        catch (Exception e) when (e is InvalidOperationException or ArgumentException or FormatException)
+        {
+            // The server stores documents that the BSON library refuses, such as those with a field name twice.
+            return null;
+        }
     }
 
     private static string GetKey(BsonValue id) => Convert.ToBase64String(MongoConnection.Serialize(new BsonDocument("", id)));

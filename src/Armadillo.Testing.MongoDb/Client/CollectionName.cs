@@ -14,14 +14,16 @@ internal sealed record CollectionName(string Database, string Name)
     public bool IsSystem => Database == "config" || Name.StartsWith("system.", StringComparison.Ordinal);
 
     /// <summary>Whether it only stores the views or time series that are listed under their own names.</summary>
-    public bool IsStorage => Name == "system.views" || Name.StartsWith(BucketPrefix, StringComparison.Ordinal);
+    public bool IsStorage => Name == "system.views" || IsBuckets(Name);
+
+    public static bool IsBuckets(string name) => name.StartsWith(BucketPrefix, StringComparison.Ordinal);
 
     /// <summary>Reads <c>database.collection</c>. The buckets of a time series get the name of the series.</summary>
     public static CollectionName Parse(string text)
     {
         var parts = text.Split('.', 2);
         var name = parts.ElementAtOrDefault(1) ?? "";
-        return new CollectionName(parts[0], name.StartsWith(BucketPrefix, StringComparison.Ordinal) ? name[BucketPrefix.Length..] : name);
+        return new CollectionName(parts[0], IsBuckets(name) ? name[BucketPrefix.Length..] : name);
     }
 
     public bool IsExcluded(ResetExclusions exclusions) => !exclusions.IsEmpty && exclusions.Contains(Name, ToString());

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using MongoDB.Bson;
 using MongoDB.Bson.IO;
 using MongoDB.Bson.Serialization;
@@ -80,6 +81,18 @@ internal sealed class MongoConnection(TcpClient client, string name) : IDisposab
     /// <exception cref="IOException">The connection broke.</exception>
     public async Task<BsonDocument> RunAsync(string database, BsonDocument command, CancellationToken cancellationToken)
     {
+        var response = await SendAsync(database, command, cancellationToken).ConfigureAwait(false);
+        var error = !response["ok"].ToBoolean() ? response
+            : response.GetValue("writeErrors", null)?[0] ?? response.GetValue("writeConcernError", null);
+        return error is null
+            ? response
+            : throw new InvalidOperationException($"{name} refused {command.GetElement(0).Name}: {error["errmsg"]} (code {error["code"]})");
+    }
+
+    /// <summary>Returns the response to a command, also if that is an error.</summary>
+    /// <exception cref="IOException">The connection broke.</exception>
+    public async Task<BsonDocument> SendAsync(string database, BsonDocument command, CancellationToken cancellationToken)
+    {
         var stream = client.GetStream();
         await stream.WriteAsync(Compose(database, command), cancellationToken).ConfigureAwait(false);
         var prefix = new byte[PrefixLength];
@@ -89,28 +102,39 @@ internal sealed class MongoConnection(TcpClient client, string name) : IDisposab
             : throw new IOException($"{name} does not speak the protocol of MongoDB without TLS.");
         await stream.ReadExactlyAsync(body, cancellationToken).ConfigureAwait(false);
         using var reader = new BsonBinaryReader(new MemoryStream(body));
-        var response = BsonDocumentSerializer.Instance.Deserialize(BsonDeserializationContext.CreateRoot(reader));
-        var error = !response["ok"].ToBoolean() ? response
-            : response.GetValue("writeErrors", null)?[0] ?? response.GetValue("writeConcernError", null);
-        return error is null
-            ? response
-            : throw new InvalidOperationException($"{name} refused {command.GetElement(0).Name}: {error["errmsg"]} (code {error["code"]})");
+        return BsonDocumentSerializer.Instance.Deserialize(BsonDeserializationContext.CreateRoot(reader));
     }
 
     /// <summary>Runs a command that opens a cursor, and reads all its documents.</summary>
-    public async Task<List<BsonDocument>> ReadAsync(string database, BsonDocument command, CancellationToken cancellationToken)
-    {
-        var cursor = (await RunAsync(database, command, cancellationToken).ConfigureAwait(false))["cursor"];
-        var documents = cursor["firstBatch"].AsBsonArray.Cast<BsonDocument>().ToList();
-        while (cursor["id"].ToInt64() != 0)
-        {
-            var next = new BsonDocument { { "getMore", cursor["id"] }, { "collection", cursor["ns"].AsString[(database.Length + 1)..] } };
-            cursor = (await RunAsync(database, next, cancellationToken).ConfigureAwait(false))["cursor"];
-            documents.AddRange(cursor["nextBatch"].AsBsonArray.Cast<BsonDocument>());
-        }
+    public async Task<List<BsonDocument>> ReadAsync(string database, BsonDocument command, CancellationToken cancellationToken) =>
+        await StreamAsync(database, command, cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
 
-        return documents;
+    /// <summary>Runs a command that opens a cursor, and returns its documents batch by batch. Its <c>batchSize</c> holds for all.</summary>
+    public async IAsyncEnumerable<BsonDocument> StreamAsync(
+        string database, BsonDocument command, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var request = command;
+        while (true)
+        {
+            var cursor = (await RunAsync(database, request, cancellationToken).ConfigureAwait(false))["cursor"];
+            foreach (var document in cursor[ReferenceEquals(request, command) ? "firstBatch" : "nextBatch"].AsBsonArray)
+            {
+                yield return document.AsBsonDocument;
+            }
+
+            if (cursor["id"].ToInt64() == 0)
+            {
+                yield break;
+            }
+
+            request = new BsonDocument { { "getMore", cursor["id"] }, { "collection", cursor["ns"].AsString[(database.Length + 1)..] } }
+                .AddRange(command.Where(field => field.Name == "batchSize"));
+        }
     }
+
+    public async Task<List<string>> ListCollectionNamesAsync(string database, CancellationToken cancellationToken) =>
+        (await ReadAsync(database, new() { { "listCollections", 1 }, { "nameOnly", true } }, cancellationToken).ConfigureAwait(false))
+            .ConvertAll(entry => entry["name"].AsString);
 
     /// <summary>Returns the databases except <c>local</c>, which each member has for itself.</summary>
     public async Task<List<string>> ListDatabasesAsync(CancellationToken cancellationToken)

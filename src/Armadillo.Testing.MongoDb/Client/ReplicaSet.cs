@@ -36,6 +36,14 @@ internal static class ReplicaSet
             : throw new InvalidOperationException($"The replica set has no primary ({Judge(members, roles).Detail}).");
     }
 
+    /// <summary>A write without an effect waits with its write concern for all earlier ones.</summary>
+    public static Task WaitForReplicationAsync(MongoConnection primary, int members, CancellationToken cancellationToken)
+    {
+        var command = BsonDocument.Parse("{ delete: 'nothing', deletes: [{ q: { $expr: false }, limit: 0 }] }")
+            .Add("writeConcern", new BsonDocument { { "w", members }, { "j", true } });
+        return primary.RunAsync(MongoConnection.Admin, command, cancellationToken);
+    }
+
     private static async ValueTask<(bool IsMet, string Detail)> FormAsync(
         IReadOnlyList<IInstanceInfo> members, CancellationToken cancellationToken)
     {

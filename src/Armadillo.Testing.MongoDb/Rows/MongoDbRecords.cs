@@ -27,7 +27,7 @@ internal sealed class MongoDbRecords(MongoDbServer server) : RecordReader
     /// <summary>The shell has no environment variable for a password, but its scripts can read any.</summary>
     public override ConnectCommand GetConnectCommand()
     {
-        var url = server.ConnectionString;
+        var url = server.OwnerConnectionString;
         return server.Instance.Access.ContainsKey("password")
             ? new("mongosh", ["--nodb", "--shell", "--eval", "db = connect(process.env.MONGODB_URL)"]) { Password = ("MONGODB_URL", url) }
             : new("mongosh", [url]);

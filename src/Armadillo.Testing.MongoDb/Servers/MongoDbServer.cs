@@ -47,6 +47,9 @@ public sealed class MongoDbServer : IRecordableResource
     /// <summary>The connection string for any driver, with all members and the database of the spec.</summary>
     public string ConnectionString => Instance.Access["connectionString"];
 
+    /// <summary>The connection string of <c>root</c>. It is <see cref="ConnectionString"/> without an <c>ApplicationUser</c>.</summary>
+    public string OwnerConnectionString => MongoUrl.GetOwnerUrl(Instance.Access);
+
     internal Topology Topology { get; }
 
     internal ResetExclusions Exclusions { get; }

@@ -12,12 +12,13 @@ public sealed class TestMongoDb : IRecordableResource
 {
     private readonly IReadOnlyList<Instance> _members;
 
-    internal TestMongoDb(MongoDbServer server)
+    internal TestMongoDb(MongoDbServer server, string connectionString)
     {
         Name = server.Instance.Access["database"];
-        ConnectionString = server.ConnectionString;
+        ConnectionString = connectionString;
         FailurePoints = server.Members.GetFailurePoints(Name);
         _members = server.Members;
+        Owner = connectionString == server.OwnerConnectionString ? this : new TestMongoDb(server, server.OwnerConnectionString);
     }
 
     /// <summary>The name of the database, for <c>GetDatabase</c>.</summary>
@@ -25,6 +26,9 @@ public sealed class TestMongoDb : IRecordableResource
 
     /// <summary>The connection string that names this database.</summary>
     public string ConnectionString { get; }
+
+    /// <summary>This database as <c>root</c>, to arrange and check what the roles of an <c>ApplicationUser</c> do not allow.</summary>
+    public TestMongoDb Owner { get; }
 
     /// <summary>
     /// The failure points that delay, pause or disconnect the commands for this database alone, on all members. The fixture needs

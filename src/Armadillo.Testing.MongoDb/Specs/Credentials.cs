@@ -5,7 +5,7 @@ using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb.Specs;
 
-/// <summary>The key that the members of a replica set share, and the user of its connection strings.</summary>
+/// <summary>The key that the members of a replica set share, and the user who owns it.</summary>
 internal sealed class Credentials(MongoDbSpec spec)
 {
     /// <summary>Returns the password of the user, once the first member is prepared.</summary>
@@ -26,12 +26,11 @@ internal sealed class Credentials(MongoDbSpec spec)
     }
 
     /// <summary>Returns when all members know the user.</summary>
-    public async Task CreateUserAsync(IReadOnlyList<IInstanceInfo> instances, CancellationToken cancellationToken)
+    public async Task CreateUserAsync(IReadOnlyList<IInstanceInfo> members, CancellationToken cancellationToken)
     {
-        var members = instances.Where(instance => instance.Role == spec.Name).ToList();
         var command = new BsonDocument
         {
-            { "createUser", MongoUrl.User },
+            { "createUser", MongoUrl.Owner },
             { "pwd", GetPassword(Path.GetDirectoryName(members[0].Directories.Root)!) },
             { "roles", new BsonArray { "root" } },
             { "writeConcern", new BsonDocument { { "w", members.Count }, { "j", true } } },

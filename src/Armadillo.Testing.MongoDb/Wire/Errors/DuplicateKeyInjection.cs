@@ -14,12 +14,21 @@ internal sealed class DuplicateKeyInjection(SentCommand command, string indexNam
     /// <summary>The server accepts it neither in a filter nor in an <c>_id</c>.</summary>
     private const string UnknownOperator = "$armadillo_failure_point";
 
+    private const int Unauthorized = 13;
+
     protected override IEnumerable<BsonDocument> Converse()
     {
         var pattern = new BsonDocument("_id", 1);
         if (indexName != DuplicateKeyError.IdIndex)
         {
             yield return Command.CreateCommand("listIndexes", Command.Collection, Command.Database);
+            if (Response.GetValue("code", 0) == Unauthorized)
+            {
+                // A custom role often allows only find, insert, update and remove.
+                var find = new BsonDocument { { "find", Command.Collection }, { "hint", indexName } };
+                yield return Command.CreateCommand("explain", find, Command.Database).Add("verbosity", "queryPlanner");
+            }
+
             pattern = ReadKeyPattern();
         }
 
@@ -39,12 +48,24 @@ internal sealed class DuplicateKeyInjection(SentCommand command, string indexNam
         }
     }
 
+    /// <summary>Returns the unique index that a stage of a plan, or one below it, scans.</summary>
+    private static BsonDocument? FindUniqueScan(BsonDocument stage) => stage.GetValue("isUnique", false).ToBoolean()
+        ? stage["keyPattern"].AsBsonDocument
+        : stage.Values.OfType<BsonDocument>().Select(FindUniqueScan).FirstOrDefault(pattern => pattern is not null);
+
     private BsonDocument? ReadKeyPattern()
     {
         if (!IsResponseOk)
         {
             Problem = $"the index '{indexName}' of {Command.Collection} was not found: {Response.GetValue("errmsg", "")}";
             return null;
+        }
+
+        if (Response.TryGetValue("queryPlanner", out var planner))
+        {
+            var scanned = FindUniqueScan(planner["winningPlan"].AsBsonDocument);
+            Problem = scanned is null ? $"the index '{indexName}' of {Command.Collection} is not unique" : null;
+            return scanned;
         }
 
         var indexes = Response["cursor"]["firstBatch"].AsBsonArray.OfType<BsonDocument>()

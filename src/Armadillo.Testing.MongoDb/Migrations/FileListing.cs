@@ -1,0 +1,202 @@
+using System.Globalization;
+using System.Numerics;
+using System.Text.RegularExpressions;
+
+namespace Armadillo.Testing.MongoDb.Migrations;
+
+/// <summary>Decides what each file of a migration contains, and in which order they are loaded. Leaving a file out is an error.</summary>
+/// <param name="database">The main database.</param>
+/// <param name="hasOwnMigration">Returns whether another migration loads a file, a subdirectory, or a part of that.</param>
+internal sealed partial class FileListing(string database, Predicate<string> hasOwnMigration)
+{
+    private const string KnownFiles = ".json, .jsonl, .bson and .js files, and archives of mongodump";
+
+    /// <param name="path">The directory.</param>
+    /// <param name="name">Its path as the user has written it.</param>
+    public List<MigrationFile> ReadDirectory(string path, string name)
+    {
+        if (!Directory.Exists(path))
+        {
+            throw NotFound(name, $"directory {path}", $"{name.TrimEnd('/', '\\')}/**");
+        }
+
+        var subdirectories = Directory.GetDirectories(path).Where(HasContent).Where(directory => !hasOwnMigration(directory)).ToList();
+        var isDump = subdirectories.Count > 0 && subdirectories.TrueForAll(HasDumpFiles);
+        if (subdirectories is [var other, ..] && !isDump)
+        {
+            var otherName = Path.Join(name, Path.GetFileName(other)).Replace('\\', '/');
+            throw new MigrationException($"{otherName} would be left out, because it is a subdirectory. "
+                + $"Add MongoMigration.FromDirectory(\"{otherName}\"), or move it elsewhere.");
+        }
+
+        var files = ReadFiles(path, name, database, isDump);
+        var targets = DumpedDatabases.Map(subdirectories.ConvertAll(directory => Path.GetFileName(directory)), database, name);
+        foreach (var directory in subdirectories)
+        {
+            var directoryName = Path.Join(name, Path.GetFileName(directory));
+            files.AddRange(targets.TryGetValue(Path.GetFileName(directory), out var target)
+                ? ReadFiles(directory, directoryName, target, isInDump: true)
+                : [new MigrationFile(directory, directoryName, FileKind.ServerState, database)]);
+        }
+
+        if (files.TrueForAll(file => file.Kind == FileKind.ServerState))
+        {
+            throw new MigrationException($"The directory {name} has nothing to load. Migrations are {KnownFiles}.");
+        }
+
+        ThrowIfLoadedTwice(files);
+        return [.. files.OrderBy(GetStage).ThenBy(file => BigInteger.Parse($"0{file.Number}", CultureInfo.InvariantCulture))
+            .ThenBy(file => file.FullPath, StringComparer.Ordinal)];
+    }
+
+    /// <param name="path">The file.</param>
+    /// <param name="name">Its path as the user has written it.</param>
+    /// <param name="collection">The collection that the user has named.</param>
+    public List<MigrationFile> ReadFile(string path, string name, string? collection)
+    {
+        if (!File.Exists(path))
+        {
+            throw NotFound(name, $"file {path}", name);
+        }
+
+        var file = Describe(path, name, database, collection);
+        if (collection is not null && file.Kind is FileKind.Archive or FileKind.Script)
+        {
+            throw new MigrationException($"{name} chooses its own collections. Remove the argument '{nameof(collection)}'.");
+        }
+
+        if (file.Kind == FileKind.Bson && FindMetadata(path) is { } metadata)
+        {
+            return [Describe(metadata, Path.Join(Path.GetDirectoryName(name), Path.GetFileName(metadata)), database, collection), file];
+        }
+
+        return [file];
+    }
+
+    /// <summary>Numbered files come after the other documents, and before the other scripts.</summary>
+    private static (FileKind Kind, bool IsLater) GetStage(MigrationFile file) =>
+        file.Number.Length > 0 ? (FileKind.Json, true) : (file.Kind, false);
+
+    private static MigrationException NotFound(string name, string missing, string pattern) => new(
+        $"The migration '{name}' does not exist: there is no {missing}. "
+        + $"Let the build copy it: <None Update=\"{pattern}\" CopyToOutputDirectory=\"PreserveNewest\" />.");
+
+    private static bool IsContent(string path) => !HiddenOrDocumentation().IsMatch(Path.GetFileName(path));
+
+    private static bool HasContent(string directory) => IsContent(directory)
+        && (Directory.EnumerateFiles(directory).Any(IsContent) || Directory.EnumerateDirectories(directory).Any(HasContent));
+
+    private static bool HasDumpFiles(string directory) => !Directory.EnumerateDirectories(directory).Any(HasContent)
+        && Directory.EnumerateFiles(directory).Any(path => SplitName(path).Kind == FileKind.Bson);
+
+    private static string? FindMetadata(string path)
+    {
+        var metadata = Path.Join(Path.GetDirectoryName(path), $"{SplitName(path).Stem}.metadata.json");
+        return Array.Find([metadata, $"{metadata}.gz"], File.Exists);
+    }
+
+    private static (string Stem, FileKind? Kind) SplitName(string path)
+    {
+        var match = Extension().Match(Path.GetFileName(path));
+        FileKind? kind = match.Groups["kind"].Value.ToUpperInvariant() switch
+        {
+            "METADATA.JSON" => FileKind.Metadata,
+            "JSON" or "JSONL" or "NDJSON" => FileKind.Json,
+            "BSON" => FileKind.Bson,
+            "JS" => FileKind.Script,
+            _ => null,
+        };
+        return (match.Groups["stem"].Value, kind);
+    }
+
+    private static MigrationFile Describe(string path, string name, string target, string? collection)
+    {
+        var (stem, kind) = SplitName(path);
+        if (Archive.IsArchive(path))
+        {
+            return new MigrationFile(path, name, FileKind.Archive, target);
+        }
+
+        var file = new MigrationFile(path, name, kind ?? throw Unknown(name), target);
+        if (kind == FileKind.Script)
+        {
+            return file with { Number = string.Concat(stem.TakeWhile(char.IsAsciiDigit)) };
+        }
+
+        if (collection is not null)
+        {
+            return file with { Collection = collection };
+        }
+
+        // mongodump escapes names, and shortens long ones, which only the metadata then has in full.
+        if (FindMetadata(path) is { } metadata)
+        {
+            var metadataName = Path.Join(Path.GetDirectoryName(name), Path.GetFileName(metadata));
+            var stated = CollectionMetadata.Read(file with { FullPath = metadata, Name = metadataName }).StatedName;
+            return file with { Collection = stated ?? Uri.UnescapeDataString(stem) };
+        }
+
+        return kind == FileKind.Json ? NameJsonFile(file, stem) : file with { Collection = Uri.UnescapeDataString(stem) };
+    }
+
+    private static MigrationException Unknown(string name) => new($"{name} would be left out, because migrations are {KnownFiles}. "
+        + "Convert it, or move it elsewhere and do its work with MongoMigration.FromCode.");
+
+    /// <summary>Compass writes <c>shop.users.json</c> for <c>users</c>, whereas <c>fs.files</c> is a collection.</summary>
+    private static MigrationFile NameJsonFile(MigrationFile file, string stem) => PlainName().Match(stem) is { Success: true } match
+        ? file with { Collection = match.Groups["name"].Value, Number = match.Groups["number"].Value }
+        : throw new MigrationException($"The name of {file.Name} does not show whether its collection is {stem} or a part of that. "
+            + $"Rename the file, or write MongoMigration.FromFile(\"{file.Name.Replace('\\', '/')}\", collection: \"…\").");
+
+    private static void ThrowIfLoadedTwice(List<MigrationFile> files)
+    {
+        var copies = files.Where(file => file is { Kind: FileKind.Json or FileKind.Bson, Number: "" })
+            .GroupBy(file => (file.Database, file.Collection)).FirstOrDefault(group => group.Count() > 1);
+        if (copies is not null)
+        {
+            throw new MigrationException($"{string.Join(" and ", copies.Select(file => file.Name))} would all be loaded into "
+                + $"{copies.Key.Collection}. Remove the copies, or number the JSON files, as in 01-{copies.Key.Collection}.json.");
+        }
+
+        foreach (var script in files.Where(file => file.Kind == FileKind.Script))
+        {
+            var text = Script.ReadText(script);
+            if (files.Find(file => file != script && IsQuotedIn(text, Path.GetFileName(file.FullPath))) is { } named)
+            {
+                throw new MigrationException($"{script.Name} names {named.Name}, which might then be loaded twice. "
+                    + "List the files to load with MongoMigration.FromFile.");
+            }
+        }
+    }
+
+    private static bool IsQuotedIn(string text, string fileName) => Regex.IsMatch(text, $"[\"'`/]{Regex.Escape(fileName)}[\"'`]");
+
+    private List<MigrationFile> ReadFiles(string directory, string name, string target, bool isInDump)
+    {
+        var isDump = isInDump || Directory.EnumerateFiles(directory).Any(path => SplitName(path).Kind == FileKind.Bson);
+        var files = new List<MigrationFile>();
+        foreach (var path in Directory.EnumerateFiles(directory).Where(IsContent).Where(path => !hasOwnMigration(path)))
+        {
+            var fileName = Path.Join(name, Path.GetFileName(path));
+            files.Add(isDump && ServerStateName().IsMatch(Path.GetFileName(path))
+                ? new MigrationFile(path, fileName, FileKind.ServerState, target)
+                : Describe(path, fileName, target, collection: null));
+        }
+
+        return files;
+    }
+
+    [GeneratedRegex(@"^(?<stem>.+?)\.((?<kind>metadata\.json|jsonl?|ndjson|bson)(\.gz)?|(?<kind>js))$", RegexOptions.IgnoreCase)]
+    private static partial Regex Extension();
+
+    [GeneratedRegex(@"^\.|\.md$|^(README|LICENSE)(\.txt)?$", RegexOptions.IgnoreCase)]
+    private static partial Regex HiddenOrDocumentation();
+
+    /// <summary>A longer number without a leading zero may be a year that belongs to the name.</summary>
+    [GeneratedRegex("^((?<number>0[0-9]*|[0-9]{1,3})[-_. ]+)?(?![0-9]+[-_ ])(?<name>[^.]+)$")]
+    private static partial Regex PlainName();
+
+    /// <summary>The metadata repeats the indexes and views.</summary>
+    [GeneratedRegex(@"^(prelude\.json|oplog\.bson|((\$|%24)admin\.)?system\.(users|roles|version|profile|indexes|views)\..*)(\.gz)?$")]
+    private static partial Regex ServerStateName();
+}

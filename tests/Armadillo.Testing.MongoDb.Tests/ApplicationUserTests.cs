@@ -46,20 +46,25 @@ public sealed class ApplicationUserTests(SharedSeries<ApplicationUserTests.Shop>
     }
 
     [Fact]
-    public async Task Failure_points_and_recordings_need_no_privilege() => Assert.Empty(await Series.TryRunAsync<TestMongoDb>(async database =>
+    public async Task Failure_points_and_recordings_need_no_privilege()
     {
-        using var client = new MongoClient(database.ConnectionString);
-        var orders = client.GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
-        await database.FailurePoints.SetAsync(Requests.Writing("orders"), MongoDbErrors.DuplicateKey("number_1").Once());
-
-        var sent = await database.RecordRequestsAsync(async () =>
+        var problems = await Series.TryRunAsync<TestMongoDb>(async database =>
         {
-            var refusal = await Assert.ThrowsAsync<MongoWriteException>(() => orders.InsertOneAsync(new("number", 7)));
-            Assert.Contains("index: number_1 dup key: { number: 7 }", refusal.Message, StringComparison.Ordinal);
+            using var client = new MongoClient(database.ConnectionString);
+            var orders = client.GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
+            await database.FailurePoints.SetAsync(Requests.Writing("orders"), MongoDbErrors.DuplicateKey("number_1").Once());
+
+            var sent = await database.RecordRequestsAsync(async () =>
+            {
+                var refusal = await Assert.ThrowsAsync<MongoWriteException>(() => orders.InsertOneAsync(new("number", 7)));
+                Assert.Contains("index: number_1 dup key: { number: 7 }", refusal.Message, StringComparison.Ordinal);
+            });
+
+            sent.AssertExactly(1);
         });
 
-        sent.AssertExactly(1);
-    }));
+        Assert.Empty(problems);
+    }
 
     [Fact]
     [Slow]
@@ -103,7 +108,8 @@ public sealed class ApplicationUserTests(SharedSeries<ApplicationUserTests.Shop>
     {
         await RunAsync(url, "{ createIndexes: 'orders', indexes: [{ key: { number: 1 }, name: 'number_1', unique: true }] }");
         await RunAsync(url, """
-            { createRole: 'clerk', roles: [], privileges: [{ resource: { db: 'shop', collection: 'orders' }, actions: ['find', 'insert'] }] }
+            { createRole: 'clerk', roles: [],
+              privileges: [{ resource: { db: 'shop', collection: 'orders' }, actions: ['find', 'insert'] }] }
             """);
         await RunAsync(url, "{ createUser: 'app', pwd: 'of production', roles: [{ role: 'clerk', db: 'shop' }] }", "admin");
     }))

@@ -45,7 +45,7 @@ internal sealed class ServerTools(Instance member, string? executable) : IDispos
 
     /// <summary>Returns the path at which the next tool finds a file. A container gets a copy.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="withSiblings">Whether the tool also needs the other files of its directory, unless that is the output of the build.</param>
+    /// <param name="withSiblings">Whether it also needs the rest of its directory, unless that is the output of the build.</param>
     public string Share(string path, bool withSiblings)
     {
         var directory = _workingDirectory = Path.GetDirectoryName(path)!;
@@ -105,7 +105,8 @@ internal sealed class ServerTools(Instance member, string? executable) : IDispos
     private async Task<(int ExitCode, string Output)> RunLocallyAsync(
         string program, IReadOnlyList<string> arguments, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = _workingDirectory, Environment = { [NoTelemetry] = "1" } };
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = _workingDirectory };
+        start.Environment[NoTelemetry] = "1";
         var result = await ProgramRun.RunAsync(start, cancellationToken).ConfigureAwait(false);
         return (result.ExitCode, result.Output + result.Errors);
     }
@@ -114,7 +115,7 @@ internal sealed class ServerTools(Instance member, string? executable) : IDispos
         string tool, IReadOnlyList<string> arguments, CancellationToken cancellationToken)
     {
         var pathPrefix = executable?.LastIndexOf('/') is > 0 and { } end ? $"{executable[..end]}:" : "";
-        return member.RunInContainerAsync(
-            ["/bin/sh", "-c", ContainerCommand, _workingDirectory, _exchange, pathPrefix, tool, .. arguments], _exchange, cancellationToken);
+        string[] command = ["/bin/sh", "-c", ContainerCommand, _workingDirectory, _exchange, pathPrefix, tool, .. arguments];
+        return member.RunInContainerAsync(command, _exchange, cancellationToken);
     }
 }

@@ -34,12 +34,11 @@ internal sealed class ApplicationLogin(string user, string database)
             // The connection strings were written before the migrations chose the user's database. A test that changed a leftover user
             // there would have no effect, and would not notice.
             await RunAsync(migrated["db"].AsString, new("dropUser", user)).ConfigureAwait(false);
-            await RunAsync(database, new BsonDocument("createUser", user).Add(password).Add("roles", migrated["roles"])).ConfigureAwait(false);
+            await CreateUserAsync(migrated["roles"]).ConfigureAwait(false);
         }
         else if (namesakes is [])
         {
-            var roles = new BsonArray { "readWrite" };
-            await RunAsync(database, new BsonDocument("createUser", user).Add(password).Add("roles", roles)).ConfigureAwait(false);
+            await CreateUserAsync(new BsonArray { "readWrite" }).ConfigureAwait(false);
         }
         else
         {
@@ -52,6 +51,8 @@ internal sealed class ApplicationLogin(string user, string database)
         ThrowIfLockedOut(info["users"][0]);
 
         Task<BsonDocument> RunAsync(string target, BsonDocument command) => primary.RunAsync(target, command, cancellationToken);
+
+        Task CreateUserAsync(BsonValue roles) => RunAsync(database, new BsonDocument("createUser", user).Add(password).Add("roles", roles));
     }
 
     private void ThrowIfLockedOut(BsonValue info)

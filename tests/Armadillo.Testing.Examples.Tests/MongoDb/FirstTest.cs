@@ -4,7 +4,7 @@ using MongoDB.Driver;
 
 namespace Examples.MongoDb.FirstTest;
 
-#region docs/servers/mongodb.md
+#region src/Armadillo.Testing.MongoDb/README.md
 public sealed class OrderTests(TestMongoDb database) : IClassFixture<MongoDbFixture>
 {
     [Fact]

@@ -28,7 +28,8 @@ public sealed class LoadTests(MongoDbServer mongo) : IClassFixture<MongoDbFixtur
             {"_id": {"$oid": "65a000000000000000000001"}, "i": 1, "l": 3000000000, "d": 1.0, "e": 1e3, "n": null, "s": "\u00fc😀"}
             {"_id": 2, "a": {"$date": "2024-05-31T12:00:00.123+02:00"}, "b": {"$date": {"$numberLong": "-1"}}, "c": {"$numberLong": "1"}}
             {"_id": 3, "a": {"$numberDecimal": "1.10"}, "b": {"$uuid": "00112233-4455-6677-8899-aabbccddeeff"}, "c.d": [{"$ref": "x"}]}
-            {"_id": 4, "a": {"$regularExpression": {"pattern": "^a", "options": "i"}}, "b": {"$binary": {"base64": "AQ==", "subType": "00"}}}
+            {"_id": 4, "a": {"$regularExpression": {"pattern": "^a", "options": "i"}}}
+            {"_id": 5, "a": {"$binary": {"base64": "AQ==", "subType": "00"}}}
             """);
         await RunToolAsync("mongoimport", "--db=reference", "--maintainInsertionOrder", $"--file={path}");
 

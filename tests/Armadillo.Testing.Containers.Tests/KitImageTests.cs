@@ -210,7 +210,7 @@ public sealed class KitImageTests : ContainerTest
         await DebianImage.CreateAsync(
             Image, executable, "/usr/share/zoneinfo/Asia/Tokyo", "/opt/kernel", wrapper, "ENV GLIBC_TUNABLES=glibc.pthread.rseq=0");
 
-        await UseAsync<TestMongoDb>(new MongoDbSpec { Image = Image }, engine, async database =>
+        await UseAsync<TestMongoDb>(CreateMongoDbSpec(Image, engine), engine, async database =>
         {
             var orders = new MongoClient(database.ConnectionString).GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
             await orders.InsertOneAsync([]);
@@ -232,7 +232,7 @@ public sealed class KitImageTests : ContainerTest
             mv root/usr/bin/mongosh.js root/usr/bin/mongosh
             """;
         var programs = string.Join(' ', Resolve("mongod"), Resolve("mongorestore"), Resolve("node"));
-        var modules = Path.GetFullPath("../../..", Resolve("mongosh"));
+        var modules = $"{Resolve("mongosh").Split("/node_modules/")[0]}/node_modules";
         await DebianImage.CreateAsync(Image, programs, $"{modules} /usr/share/zoneinfo/Asia/Tokyo", script: AddTools);
         var seed = Directory.CreateDirectory(Path.Combine(Root, "seed", "parts")).Parent!.FullName;
         await File.WriteAllTextAsync(Path.Combine(seed, "init.js"), "load('parts/more.js');");
@@ -246,13 +246,22 @@ public sealed class KitImageTests : ContainerTest
         MongoMigration[] migrations = [MongoMigration.FromFile($"{Root}/shop.archive"), MongoMigration.FromFile($"{seed}/init.js")];
 
         await UseAsync<TestMongoDb>(
-            new MongoDbSpec { Image = Image, Migrations = migrations, ApplicationUser = "app" },
+            CreateMongoDbSpec(Image, engine) with { Migrations = migrations, ApplicationUser = "app" },
             engine,
             async database => Assert.Equal(2, await GetOrders(database).CountDocumentsAsync("{}")));
 
         static IMongoCollection<BsonDocument> GetOrders(TestMongoDb database) =>
             new MongoClient(database.ConnectionString).GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
     }
+
+    /// <summary>With separate paths, only a numbered user gets a private key file. On Windows, the kit copies the key.</summary>
+    private static MongoDbSpec CreateMongoDbSpec(string image, Engine engine) => new()
+    {
+        Image = image,
+        Adjust = topology => engine == Engine.Local
+            ? topology
+            : topology.ReplaceInstances(member => member with { Container = member.Container! with { User = "65534:65534" } }),
+    };
 
     private static string Resolve(string executable) =>
         File.ResolveLinkTarget(Prerequisites.GetPath(executable), returnFinalTarget: true)?.FullName ?? Prerequisites.GetPath(executable);

@@ -132,9 +132,11 @@ internal sealed class MongoConnection(TcpClient client, string name) : IDisposab
         }
     }
 
-    public async Task<List<string>> ListCollectionNamesAsync(string database, CancellationToken cancellationToken) =>
-        (await ReadAsync(database, new() { { "listCollections", 1 }, { "nameOnly", true } }, cancellationToken).ConfigureAwait(false))
-            .ConvertAll(entry => entry["name"].AsString);
+    public async Task<bool> HasCollectionAsync(string database, string collection, CancellationToken cancellationToken)
+    {
+        var command = new BsonDocument { { "listCollections", 1 }, { "filter", new BsonDocument("name", collection) } };
+        return await StreamAsync(database, command, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Returns the databases except <c>local</c>, which each member has for itself.</summary>
     public async Task<List<string>> ListDatabasesAsync(CancellationToken cancellationToken)

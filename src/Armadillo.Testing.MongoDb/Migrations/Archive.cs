@@ -34,13 +34,11 @@ internal static class Archive
         await tools.RunAsync("mongorestore", arguments, file, token).ConfigureAwait(false);
 
         // The tool succeeds even if it has skipped everything.
-        foreach (var (source, target) in targets)
+        foreach (var name in collections.Where(name => targets.ContainsKey(name.Database) && !name.IsSystem))
         {
-            var restored = await primary.ListCollectionNamesAsync(target, token).ConfigureAwait(false);
-            var expected = collections.Where(name => name.Database == source && !name.IsSystem).Select(name => name.Name);
-            if (expected.Except(restored).FirstOrDefault() is { } missing)
+            if (!await primary.HasCollectionAsync(targets[name.Database], name.Name, token).ConfigureAwait(false))
             {
-                throw new MigrationException($"mongorestore has not restored {source}.{missing} of {file.Name}.");
+                throw new MigrationException($"mongorestore has not restored {name} of {file.Name}.");
             }
         }
     }

@@ -158,18 +158,17 @@ internal sealed partial class FileListing(string database, Predicate<string> has
                 + $"{copies.Key.Collection}. Remove the copies, or number the JSON files, as in 01-{copies.Key.Collection}.json.");
         }
 
+        var byName = files.ToLookup(file => Path.GetFileName(file.FullPath));
         foreach (var script in files.Where(file => file.Kind == FileKind.Script))
         {
-            var text = Script.ReadText(script);
-            if (files.Find(file => file != script && IsQuotedIn(text, Path.GetFileName(file.FullPath))) is { } named)
+            var quoted = QuotedFileName().Matches(Script.ReadText(script)).SelectMany(match => byName[match.Value]);
+            if (quoted.FirstOrDefault(file => file != script) is { } named)
             {
                 throw new MigrationException($"{script.Name} names {named.Name}, which might then be loaded twice. "
                     + "List the files to load with MongoMigration.FromFile.");
             }
         }
     }
-
-    private static bool IsQuotedIn(string text, string fileName) => Regex.IsMatch(text, $"[\"'`/]{Regex.Escape(fileName)}[\"'`]");
 
     private List<MigrationFile> ReadFiles(string directory, string name, string target, bool isInDump)
     {
@@ -191,6 +190,9 @@ internal sealed partial class FileListing(string database, Predicate<string> has
 
     [GeneratedRegex(@"^\.|\.md$|^(README|LICENSE)(\.txt)?$", RegexOptions.IgnoreCase)]
     private static partial Regex HiddenOrDocumentation();
+
+    [GeneratedRegex("""(?<=["'`/])[^"'`/]+(?=["'`])""")]
+    private static partial Regex QuotedFileName();
 
     /// <summary>A longer number without a leading zero may be a year that belongs to the name.</summary>
     [GeneratedRegex("^((?<number>0[0-9]*|[0-9]{1,3})[-_. ]+)?(?![0-9]+[-_ ])(?<name>[^.]+)$")]

@@ -60,8 +60,8 @@ internal sealed class FileLoader(Instance member, MongoConnection primary, Serve
     /// <summary>Without options, an existing collection will do.</summary>
     private async Task CreateAsync(MigrationFile file, BsonDocument options, CancellationToken cancellationToken)
     {
-        var existing = await primary.ListCollectionNamesAsync(file.Database, cancellationToken).ConfigureAwait(false);
-        if (options.ElementCount > 0 || !existing.Contains(file.Collection))
+        var exists = await primary.HasCollectionAsync(file.Database, file.Collection, cancellationToken).ConfigureAwait(false);
+        if (options.ElementCount > 0 || !exists)
         {
             var command = new BsonDocument("create", file.Collection).AddRange(options).Set("writeConcern", new BsonDocument("w", 1));
             await primary.RunAsync(file.Database, command, cancellationToken).ConfigureAwait(false);

@@ -13,7 +13,7 @@ internal sealed class ServerTools(Instance member, string? executable) : IDispos
     private const string NoTelemetry = "MONGOSH_FORCE_DISABLE_TELEMETRY_FOR_TESTING";
     private const string ContainerCommand = $"""cd "$0" || exit; export {NoTelemetry}=1 HOME="$1" PATH="$2$PATH"; shift 2; exec "$@" """;
     private const int CommandNotFound = 127;
-    private const int MaxOutputLines = 20;
+    private const int MaxOutputLines = 40;
 
     /// <summary>A container can access only the directory of its topology.</summary>
     private readonly string _exchange = Path.Combine(member.Directories.Root, "migration-files");

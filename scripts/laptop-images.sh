@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Creates the images for the simulated laptop in the private engine: one with all servers of this machine, under the names that the
-# template and the tests use. Usage: scripts/laptop-images.sh EMULATOR_DIRECTORY     The directory has the native arangod-emulator.
+# kits use by default. Usage: scripts/laptop-images.sh EMULATOR_DIRECTORY     The directory has the native arangod-emulator.
 set -euo pipefail
 PATH=$PATH:/usr/sbin
 emulator=$1
@@ -49,5 +49,6 @@ chmod 666 "$root/etc/passwd"
 image=armadillo-tests/servers:1
 tar -c -C "$root" . -C / "${directories[@]#/}" \
   | docker import -c 'ENTRYPOINT ["/entrypoint.sh"]' -c "ENV PATH=$postgres:/usr/lib/rabbitmq/bin:/usr/sbin:/usr/bin" - $image >/dev/null
-docker tag $image postgres:15
-docker tag $image redis:7.0
+for name in arangodb:3.12 postgres:18 edoburu/pgbouncer:v1.25.2-p0 mariadb:11.8 mongo:8.3 redis:7.4 rabbitmq:4.3; do
+  docker tag $image $name
+done

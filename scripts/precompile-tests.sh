@@ -20,7 +20,8 @@ mapfile -t frameworks < <(dotnet --list-runtimes | sed -nE 's|^(\S+) (11\.\S+) \
 list_assemblies() {
   find tests samples emulator/tests -regex '.*/bin/Release/net11\.0/[^/]*\.dll' -links 1 \
     ! -path '*.Windows.*' ! -path 'samples/ClusterTour/*' \
-    ! -name SharpCompress.dll ! -name Docker.DotNet.dll ! -name Microsoft.ApplicationInsights.dll -exec cksum {} +
+    ! -name SharpCompress.dll ! -name Docker.DotNet.dll ! -name 'Armadillo.Private.*' \
+    ! -name Microsoft.ApplicationInsights.dll -exec cksum {} +
 }
 
 # Succeeds if packing has compiled exactly this assembly, and prints the path of its image.

@@ -178,12 +178,12 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { image: "postgres:17", kit: POSTGRES, project: Postgres, tests: PostgresConformanceTests.Every_kind_of_change }
-          - { image: "mariadb:11", kit: MARIADB, project: MariaDb, tests: MariaDbConformanceTests.Every_kind_of_change }
+          - { image: "postgres:18", kit: POSTGRES, project: Postgres, tests: PostgresConformanceTests.Every_kind_of_change }
+          - { image: "mariadb:11.8", kit: MARIADB, project: MariaDb, tests: MariaDbConformanceTests.Every_kind_of_change }
           - { image: "mysql:8.4", kit: MARIADB, project: MariaDb, tests: MySqlTests.Changes_are_reset }
           - { image: "mongo:8.3", kit: MONGODB, project: MongoDb, tests: ResetTests.Every_kind_of_change }
-          - { image: "redis:7", kit: REDIS, project: Redis, tests: RedisResetTests.Every_kind_of_change }
-          - { image: "rabbitmq:4-management", kit: RABBITMQ, project: RabbitMq, tests: RabbitMqConformanceTests.Every_kind_of_change }
+          - { image: "redis:7.4", kit: REDIS, project: Redis, tests: RedisResetTests.Every_kind_of_change }
+          - { image: "rabbitmq:4.3", kit: RABBITMQ, project: RabbitMq, tests: RabbitMqConformanceTests.Every_kind_of_change }
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     env:
@@ -198,8 +198,6 @@ jobs:
         with:
           dotnet-version: 11.0.x
       - run: docker pull ${{ matrix.image }}
-      # These projects otherwise test installed servers, and do not need the package.
-      - run: dotnet add "$PROJECT" reference src/Armadillo.Testing.Containers
       - run: echo "ARMADILLO_${{ matrix.kit }}__IMAGE=${{ matrix.image }}" >> "$GITHUB_ENV"
       - run: dotnet test "$PROJECT" --filter "FullyQualifiedName~${{ matrix.tests }}" --logger "trx;LogFileName=$PWD/conformance.trx"
       - name: Fail if the suite was skipped or not found

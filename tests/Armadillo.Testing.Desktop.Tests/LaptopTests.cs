@@ -28,7 +28,7 @@ public sealed class LaptopTests
 
     [Fact]
     [Needs("container-engine", "native-emulator", "postgres", "pgbouncer", "redis-server", "mariadbd", "mongod", "rabbitmq-server")]
-    public async Task The_first_examples_and_each_kit_work_from_images_and_a_warning_is_shown_once()
+    public async Task The_first_examples_and_each_kit_work_from_default_images_and_a_warning_is_shown_once()
     {
         var platform = $"linux-{RuntimeInformation.OSArchitecture.ToString().ToLowerInvariant()}";
         await _shell.CheckAsync("bash", "scripts/laptop-images.sh", Path.Combine(AppContext.BaseDirectory, "arangod-emulator", platform));
@@ -36,7 +36,10 @@ public sealed class LaptopTests
         var scenarios = Checkout.GetTestAssembly("Armadillo.Testing.Desktop.Scenarios");
         var output = await _shell.CheckAsync("dotnet", Laptop, "dotnet", "test", scenarios);
 
-        Assert.Matches("Failed: +0, Passed: +28, Skipped: +0", output);
+        Assert.Matches("Failed: +0, Passed: +29, Skipped: +0", output);
+        Assert.All(
+            ["ArangoDB", "PostgreSQL", "PgBouncer", "MariaDB", "MongoDB", "Redis", "RabbitMQ"],
+            product => Assert.Matches($@"the image \S+ \({product} is not installed\).* ready after", output));
         const string Warning = "[ReplicatedShop] The application has never connected to Copy";
         Assert.Single(output.Split('\n'), line => line.Contains(Warning, StringComparison.Ordinal));
     }

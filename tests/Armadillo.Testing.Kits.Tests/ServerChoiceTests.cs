@@ -11,6 +11,8 @@ namespace Armadillo.Testing.Kits.Tests;
 /// <summary>One checked-in configuration serves machines with and without an installed server.</summary>
 public sealed class ServerChoiceTests
 {
+    private const string NoEngine = "unix:///nowhere/engine.sock";
+
     [Theory]
     [InlineData(typeof(PostgresSpec), "postgres", "PostgreSQL")]
     [InlineData(typeof(MariaDbSpec), "mariadb", "MariaDB")]
@@ -37,6 +39,15 @@ public sealed class ServerChoiceTests
         Assert.Equal(image, Choose(type, image).Instances[0].Container?.Image);
 
     [Fact]
+    public void A_version_of_PostgreSQL_runs_from_its_image_unless_it_is_installed()
+    {
+        var topology = new PostgresSpec { Version = 16 }.ToTopologySpec();
+
+        var isInstalled = topology.Instances[0].Container is null;
+        Assert.Equal(isInstalled ? "PostgreSQL 16" : "the image postgres:16 (PostgreSQL 16 is not installed)", topology.ServerDescription);
+    }
+
+    [Fact]
     [Needs("mariadbd")]
     public void MariaDB_does_not_stand_in_for_MySQL()
     {
@@ -46,13 +57,14 @@ public sealed class ServerChoiceTests
     }
 
     [Fact]
-    public async Task Without_the_server_and_without_containers_the_message_explains_both()
+    public async Task Without_the_server_and_without_an_engine_the_message_explains_both()
     {
         var spec = new RedisSpec { FallbackImage = "redis:7", Executable = "/nowhere/redis-server" };
+        await using var services = RemoveEngine(new ServiceCollection().AddArmadillo()).BuildServiceProvider();
 
-        var exception = await Assert.ThrowsAsync<SpecException>(() => KitTopology.StartAsync(spec));
+        var exception = await Assert.ThrowsAsync<SpecException>(() => services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
 
-        Assert.Contains("Armadillo.Testing.Containers", exception.Message, StringComparison.Ordinal);
+        Assert.Contains(NoEngine, exception.Message, StringComparison.Ordinal);
         Assert.Contains("Redis:FallbackImage is needed, because Redis is not installed", exception.Message, StringComparison.Ordinal);
     }
 
@@ -100,7 +112,7 @@ public sealed class ServerChoiceTests
 
         var failure = await Assert.ThrowsAnyAsync<Exception>(() => fixture.StartAsync());
 
-        Assert.Contains("Containers need the package", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(NoEngine, failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -110,7 +122,7 @@ public sealed class ServerChoiceTests
 
         var failure = await Assert.ThrowsAnyAsync<Exception>(() => fixture.StartAsync());
 
-        Assert.Contains("Containers need the package", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(NoEngine, failure.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -144,15 +156,20 @@ public sealed class ServerChoiceTests
         services.AddArmadilloConfiguration(new ConfigurationBuilder().AddInMemoryCollection(values).Build(), "a source");
     }
 
+    private static IServiceCollection RemoveEngine(IServiceCollection services) =>
+        services.PostConfigure<ArmadilloOptions>(options => options.Containers.Engine = NoEngine);
+
     private sealed class ConfiguredVersion : TopologyFixture<PostgresSpec>
     {
-        protected override void ConfigureServices(IServiceCollection services) => AddSource(services, "Postgres", "Version=17");
+        protected override void ConfigureServices(IServiceCollection services) =>
+            AddSource(RemoveEngine(services), "Postgres", "Version=17");
     }
 
     private sealed class ConfiguredImage(string? executable) : TopologyFixture<RedisSpec>
     {
         protected override RedisSpec Configure(RedisSpec spec) => executable is null ? spec : spec with { Executable = executable };
 
-        protected override void ConfigureServices(IServiceCollection services) => AddSource(services, "Redis", "Image=redis:7");
+        protected override void ConfigureServices(IServiceCollection services) =>
+            AddSource(RemoveEngine(services), "Redis", "Image=redis:7");
     }
 }

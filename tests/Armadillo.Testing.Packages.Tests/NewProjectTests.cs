@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.Packages.Tests;
@@ -119,16 +121,33 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     }
 
     [Fact]
-    public async Task Without_a_server_the_test_of_the_template_fails_and_says_how_to_choose_one()
+    public async Task Without_a_server_and_an_engine_the_test_of_the_template_fails_and_names_both()
     {
         var settings = Path.Combine(installation.CreateShell("NoServer").Directory, "armadillo.json");
         await File.WriteAllTextAsync(settings, "{}");
 
         var (exitCode, output) = await projects["With_xunit"].RunAsync(
-            "env", $"ARMADILLO_CONFIG={settings}", "dotnet", "test", GetAssembly("With_xunit"), "--filter", "FailurePointTests");
+            "env", $"ARMADILLO_CONFIG={settings}", $"DOCKER_HOST=unix://{settings}.sock",
+            "dotnet", "test", GetAssembly("With_xunit"), "--filter", "FailurePointTests");
 
         Assert.NotEqual(0, exitCode);
-        Assert.Contains("the variable ARMADILLO_ARANGOD", output, StringComparison.Ordinal);
+        Assert.Matches("Start Docker or Podman, or install ArangoDB.* ARMADILLO_ARANGOD to 'emulator'.* does not answer", output);
+    }
+
+    [Fact]
+    [Needs("container-engine")]
+    public async Task A_pull_shows_on_the_console()
+    {
+        // It does not listen, so the pull ends at once.
+        using var registry = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        registry.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var image = $"{registry.LocalEndPoint}/arangodb:3.12";
+
+        var (_, output) = await projects["With_xunit"].RunAsync(
+            "env", $"ARMADILLO_ARANGOD=docker:{image}", "ARMADILLO_CONTAINERS__PULL=Missing",
+            "dotnet", "test", GetAssembly("With_xunit"), "--filter", "FailurePointTests");
+
+        Assert.Contains($"image {image}: pull", output.Split('\n'));
     }
 
     [Fact]
@@ -164,7 +183,15 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
 
     [Fact]
     [Needs("postgres", "mariadbd", "mongod")]
-    public async Task The_oldest_drivers_work() => AssertPassed(5, await RunTestsAsync("OldestDrivers", "--", OneClassAtATime));
+    public async Task The_oldest_drivers_work() =>
+        AssertPassed(4, await RunTestsAsync("OldestDrivers", "--filter", "BindingTests|Npgsql|MySql|Mongo", "--", OneClassAtATime));
+
+    [Theory]
+    [InlineData("OldestDrivers")]
+    [InlineData("NewestDrivers")]
+    [Needs("container-engine")]
+    public async Task A_project_keeps_its_own_Testcontainers_and_YamlDotNet(string project) =>
+        AssertPassed(2, await RunTestsAsync(project, "--filter", "YamlTests|EngineClientTests"));
 
     /// <summary>The tests of the kits have the newest versions of the other drivers.</summary>
     [Fact]

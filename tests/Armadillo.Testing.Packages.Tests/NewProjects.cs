@@ -16,6 +16,12 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
     /// <summary>The first version that traces its commands, from which sweeps take their source lines.</summary>
     private const string TracingMongoDriver = "3.10.0";
 
+    /// <summary>Uses the package Docker.DotNet, whose assembly and namespaces have the names of those of Docker.DotNet.Enhanced.</summary>
+    private const string TestcontainersWithFirstClient = "3.10.0";
+
+    /// <summary>Uses Docker.DotNet.Enhanced 3, whose API version 4 has changed. The project OtherPackages has the newest one.</summary>
+    private const string TestcontainersWithEarlierFork = "4.10.0";
+
     private readonly Dictionary<string, Shell> _projects = [];
 
     public static IReadOnlyList<string> TemplateServers { get; } = ["arangodb", "postgres", "redis", "program"];
@@ -51,8 +57,11 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         }
 
         await CreateWithNewestNUnitAsync();
-        await CreateWithDriversAsync("NewestDrivers", range => range.Newest);
-        SetPackage(await CreateWithDriversAsync("OldestDrivers", range => range.Oldest), "MongoDB.Driver", TracingMongoDriver);
+        var newest = await CreateWithDriversAsync("NewestDrivers", range => range.Newest);
+        var oldest = await CreateWithDriversAsync("OldestDrivers", range => range.Oldest);
+        SetPackage(oldest, "MongoDB.Driver", TracingMongoDriver);
+        SetPackage(oldest, "Testcontainers", TestcontainersWithFirstClient);
+        SetPackage(newest, "Testcontainers", TestcontainersWithEarlierFork);
         await CreateWithOldestDependenciesAsync();
         await CreateWithOtherPackagesAsync();
         await CreateFixtureLibraryAsync();
@@ -156,8 +165,9 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
     private async Task<Shell> CreateWithDriversAsync(string name, Func<VersionRange, string> chooseVersion)
     {
         var project = await CreateWithoutTestsAsync(
-            name, ["Armadillo.Testing.Postgres", "Armadillo.Testing.MariaDb", "Armadillo.Testing.MongoDb", Containers]);
+            name, ["Armadillo.Testing.Postgres", "Armadillo.Testing.MariaDb", "Armadillo.Testing.MongoDb", "Armadillo.Testing.Redis"]);
         AddUserTests(project, "DriverTests");
+        AddUserTests(project, "OwnLibraryTests");
         AddUserTests(project, "BindingTests");
         foreach (var package in (string[])["Npgsql", "MySqlConnector", "MongoDB.Driver", "YamlDotNet"])
         {
@@ -169,7 +179,7 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
 
     private async Task CreateWithOtherPackagesAsync()
     {
-        var project = await CreateWithoutTestsAsync("OtherPackages", [.. KitsBeyondTemplate, Chaos, Containers, Testcontainers]);
+        var project = await CreateWithoutTestsAsync("OtherPackages", [.. KitsBeyondTemplate, Chaos, Testcontainers]);
         foreach (var file in (string[])["KitTests", "ChaosTests", "ContainerTests"])
         {
             AddUserTests(project, file);
@@ -192,6 +202,7 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
     private async Task CreateFixtureLibraryAsync()
     {
         var project = await CreateAsync("Fixtures", "--server", "redis");
+        await File.WriteAllTextAsync(Path.Combine(project.Directory, "armadillo.json"), "{}");
         RemovePackage(project, "Microsoft.NET.Test.Sdk");
         RemovePackage(project, "xunit.runner.visualstudio");
     }

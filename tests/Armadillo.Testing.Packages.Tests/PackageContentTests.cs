@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
+using System.Xml.Linq;
 
 namespace Armadillo.Testing.Packages.Tests;
 
@@ -37,6 +38,18 @@ public sealed class PackageContentTests(Installation installation)
         Assert.Equal(installation.HasCompiler ? 1 : 0, compiled.Count);
         Assert.All(compiled, entry => Assert.EndsWith(Assembly, entry.FullName, StringComparison.Ordinal));
         Assert.All(compiled, entry => Assert.True(HasNativeCode(entry)));
+    }
+
+    /// <summary>No version of them, including a future one, can then conflict with that of a project.</summary>
+    [Fact]
+    public void The_package_for_containers_has_no_library_as_a_dependency()
+    {
+        using var package = ZipFile.OpenRead(installation.GetPackagePath(NewProjects.Containers));
+        using var manifest = package.GetEntry($"{NewProjects.Containers}.nuspec")!.Open();
+
+        var dependencies = XDocument.Load(manifest).Descendants().Where(element => element.Name.LocalName == "dependency");
+
+        Assert.Equal(["Armadillo.Testing"], dependencies.Select(dependency => (string?)dependency.Attribute("id")));
     }
 
     [Theory]

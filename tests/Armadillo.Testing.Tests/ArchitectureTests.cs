@@ -20,7 +20,7 @@ public sealed partial class ArchitectureTests
     private static readonly Lazy<Dictionary<string, Dictionary<string, string>>> _coreUses = new(FindCoreUses);
 
     [Fact]
-    public void Adapters_and_kits_reference_the_core_only()
+    public void Adapters_reference_only_the_core_and_kits_also_the_package_for_containers()
     {
         string[] others =
         [
@@ -33,8 +33,10 @@ public sealed partial class ArchitectureTests
             var references = XDocument.Load(Path.Combine(_sources, project!, project + ".csproj")).Descendants("ProjectReference")
                 .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value));
 
+            string[] expected = KitNames().IsMatch(project!) ? ["Armadillo.Testing", "Armadillo.Testing.Containers"] : ["Armadillo.Testing"];
+
             // The adapter for xUnit v3 also references a second build of itself.
-            Assert.Equal(["Armadillo.Testing"], references.Where(name => !name.StartsWith(project + ".", StringComparison.Ordinal)));
+            Assert.Equal(expected, references.Where(name => !name.StartsWith(project + ".", StringComparison.Ordinal)));
         }
     }
 

@@ -51,9 +51,7 @@ public sealed record Arangod
         return new Arangod(path, $"arangod at {path}", isEmulator: false);
     }
 
-    /// <summary>
-    /// A real arangod in containers of an image, for example <c>arangodb:3.12</c>. Needs the package Armadillo.Testing.Containers.
-    /// </summary>
+    /// <summary>A real arangod in containers of an image, for example <c>arangodb:3.12</c>.</summary>
     /// <param name="image">Name of the image, with tag or digest.</param>
     public static Arangod FromImage(string image)
     {
@@ -111,9 +109,9 @@ public sealed record Arangod
 
     /// <summary>
     /// The arangod selected by the environment: the variable <c>ARMADILLO_ARANGOD</c> (a path, the address of a running deployment, <c>docker:</c> and an image, or <c>emulator</c>), otherwise
-    /// <c>arangod</c> on PATH.
+    /// the installed <c>arangod</c>, otherwise the image <c>arangodb:3.12</c>.
     /// </summary>
-    /// <exception cref="ArangodNotFoundException">No server was found; the message lists the ways to choose one.</exception>
+    /// <exception cref="ArangodNotFoundException">The variable names no server.</exception>
     public static Arangod FromEnvironment() => ArangodLocator.Find(
         Environment.GetEnvironmentVariable(ArangodLocator.VariableName), Environment.GetEnvironmentVariable("PATH"));
 
@@ -155,7 +153,7 @@ internal sealed class ArangodConverter : TypeConverter
     }
 }
 
-/// <summary>No arangod was found. The message lists the ways to choose one.</summary>
+/// <summary>The chosen arangod was not found.</summary>
 public sealed class ArangodNotFoundException : Exception
 {
     /// <summary>Creates the exception.</summary>

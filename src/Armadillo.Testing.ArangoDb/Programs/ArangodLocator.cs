@@ -12,17 +12,20 @@ internal static class ArangodLocator
     private static readonly ServerProduct _product = new("ArangoDB", "ArangoDb", "arangodb:3.12")
     {
         PathSetting = nameof(Arangod),
+        HasExistingServer = false,
+        Alternatives = "To use the emulator of the package Armadillo.ArangodEmulator, set ArangoDb:Arangod or the variable "
+            + $"{VariableName} to 'emulator'. Both also take the address of a running deployment.",
         RunsOnWindows = false,
     };
 
     public static bool IsChosenByVariable => !string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable(VariableName));
 
-    /// <summary>Chooses between the installed arangod and the fallback image.</summary>
-    public static (Arangod Arangod, ServerChoice Choice) Choose(string image)
+    /// <summary>Chooses between the installed arangod and an image. The choice is null for one that needs no explanation.</summary>
+    public static (Arangod Arangod, ServerChoice? Choice) Choose(string? fallbackImage)
     {
         var installed = InstalledProgram.TryFind("arangod");
-        var choice = _product.Choose(image, installed);
-        return (choice.Image is null ? Arangod.FromPath(installed!) : Arangod.FromImage(image), choice);
+        var choice = string.IsNullOrEmpty(fallbackImage) ? _product.ChooseDefaultImage(installed) : _product.Choose(fallbackImage, installed);
+        return (choice?.Image is { } image ? Arangod.FromImage(image) : Arangod.FromPath(installed!), choice);
     }
 
     /// <summary>Returns the arangod with this name: <c>emulator</c>, an address, <c>docker:</c> and an image, or a path. Null when there is no such file.</summary>
@@ -47,17 +50,7 @@ internal static class ArangodLocator
                     $"The variable {VariableName} is '{variableValue}', but there is no file '{Path.GetFullPath(variableValue)}'. Set it to the path of an arangod, the address of a running deployment, docker:IMAGE, or the word emulator.");
         }
 
-        return FindOnPath("arangod", searchPath) is { } path
-            ? Arangod.FromPath(path)
-            : throw new ArangodNotFoundException(
-                $"""
-                 No arangod was found. Choose one of these ways:
-                   - in code: the spec's property Arangod, Arangod.FromPath("/path/to/arangod"), Arangod.FromImage("arangodb:3.12") or Arangod.Emulator()
-                   - the variable {VariableName}: the path of an arangod, the address of a running deployment, docker:arangodb:3.12, or the word emulator
-                   - in the file armadillo.json: the key ArangoDb:Arangod, for a fixture
-                   - arangod on PATH; with ArangoDb:FallbackImage, such as arangodb:3.12, that image runs wherever it is missing
-                 The emulator needs the package Armadillo.ArangodEmulator, and an image needs Armadillo.Testing.Containers.
-                 """);
+        return FindOnPath("arangod", searchPath) is { } path ? Arangod.FromPath(path) : Choose(fallbackImage: null).Arangod;
     }
 
     /// <summary>Returns the first file with this name in the directories of a search path; null when there is none.</summary>

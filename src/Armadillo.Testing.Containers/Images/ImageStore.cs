@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Armadillo.Testing.Containers.Engines;
+using Armadillo.Testing.Native;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 
@@ -73,7 +74,12 @@ internal sealed class ImageStore(EngineConnection connection, ContainerOptions o
         return TransferAsync(
             image,
             "pull",
-            report,
+            line =>
+            {
+                // Test runners hide the progress of a start, and a first run would seem to hang for minutes.
+                ConsoleLine.Write(line);
+                report(line);
+            },
             async (progress, cancellationToken) =>
             {
                 var credentials = await RegistryCredentials.FindAsync(reference.Registry, report, cancellationToken).ConfigureAwait(false);

@@ -9,18 +9,9 @@ internal static class ProgramSearch
     /// <summary>Where packages and archives have the other programs, seen from the directory of the server.</summary>
     private static readonly string[] _neighbors = [".", "../bin", "../scripts"];
 
-    public static ServerProduct MariaDb { get; } = new("MariaDB", "MariaDb", "mariadb:11")
-    {
-        AptPackage = "mariadb-server",
-        DnfPackage = "mariadb-server",
-        HomebrewFormula = "mariadb",
-    };
-
     /// <exception cref="SpecException">It is not installed.</exception>
-    public static string FindServer(string? executable) => executable is null
-        ? InstalledProgram.TryFind("mariadbd") ?? throw new SpecException("mariadbd", [$"'mariadbd' is not installed. {MariaDb.Advice}"])
-        : TryFind(executable) ?? throw new SpecException(
-            "MariaDb", [$"Executable '{executable}' was not found. Give the path of mariadbd or mysqld, or a name that is on PATH."]);
+    public static string FindServer(string executable) => TryFind(executable) ?? throw new SpecException(
+        "MariaDb", [$"Executable '{executable}' was not found. Give the path of mariadbd or mysqld, or a name that is on PATH."]);
 
     /// <summary>Returns a program beside the server's executable, or else an installed one.</summary>
     public static string? FindBeside(string? executable, string name)

@@ -30,7 +30,7 @@ internal sealed partial class ServerLaunch(ServerOptions options)
 
     public InstanceSpec CreateSpec()
     {
-        var installed = options.Image is null ? ProgramSearch.FindServer(options.Executable) : null;
+        var installed = options.Image is null ? ProgramSearch.FindServer(options.Executable ?? "mariadbd") : null;
 
         // No Unix socket: its path could not have more than about 100 characters.
         var server = new ServerSpec("/bin/sh", ["--port={port}", "--datadir={data}", "--socket=", .. options.Arguments])

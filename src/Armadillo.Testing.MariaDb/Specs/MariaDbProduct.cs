@@ -3,23 +3,42 @@ using Armadillo.Testing.MariaDb.Clients;
 
 namespace Armadillo.Testing.MariaDb;
 
-/// <summary>Chooses between the installed MariaDB or MySQL and the fallback image.</summary>
+/// <summary>Chooses between the installed MariaDB or MySQL and an image.</summary>
 internal static class MariaDbProduct
 {
+    private static readonly ServerProduct _mariaDb = new("MariaDB", "MariaDb", "mariadb:11.8")
+    {
+        AptPackage = "mariadb-server",
+        DnfPackage = "mariadb-server",
+        HomebrewFormula = "mariadb",
+    };
+
     private static readonly ServerProduct _mySql = new("MySQL", "MariaDb", "mysql:8.4")
     {
         HomebrewFormula = "mysql@8.4",
         OldestVersion = new Version(8, 4),
     };
 
-    public static TopologySpec ChooseServer(MariaDbSpec spec, string image)
+    /// <returns>Null when the spec runs as it is.</returns>
+    public static TopologySpec? ChooseServer(MariaDbSpec spec)
+    {
+        if (spec.FallbackImage is { Length: > 0 } image)
+        {
+            return ChooseWithFallback(spec, image);
+        }
+
+        var choice = spec.Executable is null ? _mariaDb.ChooseDefaultImage(InstalledProgram.TryFind("mariadbd")) : null;
+        return choice?.Explain((spec with { Image = choice.Image }).ToTopologySpec());
+    }
+
+    private static TopologySpec ChooseWithFallback(MariaDbSpec spec, string image)
     {
         var isMySql = image.Split('/')[^1].Contains("mysql", StringComparison.Ordinal);
         var installed = InstalledProgram.TryFind(spec.Executable ?? (isMySql ? "mysqld" : "mariadbd"));
 
         // MariaDB's packages have a link or a copy with the name of MySQL's server.
         var isOtherProduct = isMySql && installed is not null && InstalledProgram.TryFindBeside(installed, "mariadbd") is not null;
-        var choice = (isMySql ? _mySql : ProgramSearch.MariaDb).Choose(image, isOtherProduct ? null : installed);
+        var choice = (isMySql ? _mySql : _mariaDb).Choose(image, isOtherProduct ? null : installed);
         var chosen = spec with { FallbackImage = null, Image = choice.Image, Executable = choice.GetExecutable(spec.Executable) };
         return choice.Explain(chosen.ToTopologySpec());
     }

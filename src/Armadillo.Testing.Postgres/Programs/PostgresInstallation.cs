@@ -12,6 +12,9 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
 {
     public const int MinVersion = 15;
 
+    /// <summary>The newest major version that is tested.</summary>
+    public const int NewestVersion = 18;
+
     /// <summary>Where distributions install it, in addition to PATH; the asterisk stands for the version.</summary>
     private static readonly string[] _searchPatterns =
     [
@@ -24,11 +27,11 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         (Environment.GetEnvironmentVariable("ProgramW6432") ?? @"C:\Program Files") + @"\PostgreSQL\*\bin",
     ];
 
-    public static ServerProduct Product { get; } = new("PostgreSQL", "Postgres", "postgres:17")
+    public static ServerProduct Product { get; } = new("PostgreSQL", "Postgres", $"postgres:{NewestVersion}")
     {
         AptPackage = "postgresql",
         DnfPackage = "postgresql-server postgresql-contrib",
-        HomebrewFormula = "postgresql@17",
+        HomebrewFormula = "postgresql@18",
         PathSetting = nameof(ProgramDirectory),
         SeriesLength = 1,
     };
@@ -107,7 +110,7 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         Path.GetFileName(executable) == executable ? InstalledProgram.Find(executable, "postgresql") : Path.GetFullPath(executable))!;
 
     /// <summary>Returns all complete installations, newest first; one on PATH comes before others of its version.</summary>
-    private static List<PostgresInstallation> FindAll() =>
+    public static List<PostgresInstallation> FindAll() =>
     [
         .. (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
             .Concat(_searchPatterns.SelectMany(Expand))

@@ -1,16 +1,65 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Pooling;
 using Armadillo.Testing.Postgres.Programs;
 
 namespace Armadillo.Testing.Postgres.Specs;
 
-/// <summary>Chooses between the installed PostgreSQL and the fallback image.</summary>
+/// <summary>Chooses between the installed PostgreSQL or PgBouncer and an image.</summary>
 internal static partial class PostgresProduct
 {
+    private static readonly ServerProduct _pgBouncer = new("PgBouncer", "Postgres", "edoburu/pgbouncer:v1.25.2-p0")
+    {
+        AptPackage = "pgbouncer",
+        DnfPackage = "pgbouncer",
+        HomebrewFormula = "pgbouncer",
+        PathSetting = null,
+        HasExistingServer = false,
+    };
+
     private static ServerProduct Product => PostgresInstallation.Product;
 
-    public static TopologySpec ChooseServer(PostgresSpec spec, string image)
+    /// <returns>Null when the spec runs as it is.</returns>
+    public static TopologySpec? ChoosePgBouncer(PostgresSpec spec)
+    {
+        var choice = _pgBouncer.ChooseDefaultImage(InstalledProgram.TryFind("pgbouncer"));
+        return choice?.ExplainCompanion((spec with { PgBouncerImage = choice.Image }).ToTopologySpec(), PgBouncerBuilder.GetName(spec.Name));
+    }
+
+    /// <returns>Null when the spec runs as it is.</returns>
+    public static TopologySpec? ChooseServer(PostgresSpec spec)
+    {
+        if (spec.FallbackImage is { Length: > 0 } image)
+        {
+            return ChooseWithFallback(spec, image);
+        }
+
+        var choice = spec is { Executable: null, ProgramDirectory: null } ? ChooseDefaultImage(spec.Version) : null;
+        return choice?.Explain((spec with { Image = choice.Image, Version = null }).ToTopologySpec());
+    }
+
+    /// <summary>An untested version gets no image, and so the error that lists the installed ones.</summary>
+    private static ServerChoice? ChooseDefaultImage(int? version)
+    {
+        var installed = PostgresInstallation.FindAll().ConvertAll(installation => installation.Version);
+        if (version is { } required)
+        {
+            return installed.Contains(required) || required > PostgresInstallation.NewestVersion
+                ? null
+                : Product.RequireDefaultImage($"postgres:{Format(required)}", $"PostgreSQL {Format(required)} is not installed");
+        }
+
+        return installed switch
+        {
+            [] => Product.ChooseDefaultImage(executable: null),
+            [< PostgresInstallation.MinVersion and var newest, ..] =>
+                Product.RequireDefaultImage(Product.DefaultImage, $"the installed PostgreSQL has version {Format(newest)}"),
+            _ => null,
+        };
+    }
+
+    private static TopologySpec ChooseWithFallback(PostgresSpec spec, string image)
     {
         var tagged = VersionOfExtensionImage().Match(image) is { Success: true } match ? match.Value : Product.GetSeries(image);
         var version = spec.Version ?? (int.TryParse(tagged, CultureInfo.InvariantCulture, out var number) ? number : null);

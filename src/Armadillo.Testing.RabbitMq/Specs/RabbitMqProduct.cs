@@ -2,7 +2,7 @@ using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
-/// <summary>Finds the installed RabbitMQ, and chooses between it and the fallback image.</summary>
+/// <summary>Finds the installed RabbitMQ, and chooses between it and an image.</summary>
 internal static class RabbitMqProduct
 {
     public const string ExecutableName = "rabbitmq-server";
@@ -12,18 +12,28 @@ internal static class RabbitMqProduct
 
     private static readonly string[] _debianWrappers = ["/usr/sbin/rabbitmq-server", "/sbin/rabbitmq-server"];
 
-    private static readonly ServerProduct _product = new("RabbitMQ", "RabbitMq", "rabbitmq:4")
+    private static readonly ServerProduct _product = new("RabbitMQ", "RabbitMq", "rabbitmq:4.3")
     {
         AptPackage = "rabbitmq-server",
         DnfPackage = "rabbitmq-server",
         HomebrewFormula = "rabbitmq",
     };
 
-    /// <exception cref="SpecException">It is not installed.</exception>
-    public static string FindExecutable() =>
-        TryFindExecutable() ?? throw new SpecException(ExecutableName, [$"'{ExecutableName}' is not installed. {_product.Advice}"]);
+    public static string FindExecutable() => TryFindExecutable() ?? ExecutableName;
 
-    public static TopologySpec ChooseServer(RabbitMqSpec spec, string image)
+    /// <returns>Null when the spec runs as it is.</returns>
+    public static TopologySpec? ChooseServer(RabbitMqSpec spec)
+    {
+        if (spec.FallbackImage is { Length: > 0 } image)
+        {
+            return ChooseWithFallback(spec, image);
+        }
+
+        var choice = spec.Executable is null ? _product.ChooseDefaultImage(TryFindExecutable()) : null;
+        return choice?.Explain((spec with { Image = choice.Image }).ToTopologySpec());
+    }
+
+    private static TopologySpec ChooseWithFallback(RabbitMqSpec spec, string image)
     {
         var installed = spec.Executable is null ? TryFindExecutable() : InstalledProgram.TryFind(spec.Executable);
         var choice = _product.Choose(image, installed, ReadVersion);

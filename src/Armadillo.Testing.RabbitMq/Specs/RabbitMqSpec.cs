@@ -30,7 +30,7 @@ public sealed record RabbitMqSpec : ITopologySpec
 
     /// <summary>
     /// The image to run unless a fitting server is installed. With <c>rabbitmq:4</c>, an installed version 4 fits; with a tag that names
-    /// no version, any does. <see cref="Image"/> takes precedence. Default: none.
+    /// no version, any does. <see cref="Image"/> takes precedence. Default: <c>rabbitmq:4.3</c>, and any version fits.
     /// </summary>
     [ServerChoice(YieldsTo = [nameof(Image), nameof(ExistingServer)])]
     public string? FallbackImage { get; init => field = _assigned.Add(value); }
@@ -146,9 +146,9 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
-        if (this is { FallbackImage: { Length: > 0 } image, Image: null, ExistingServer: null })
+        if (this is { Image: null, ExistingServer: null } && RabbitMqProduct.ChooseServer(this) is { } chosen)
         {
-            return RabbitMqProduct.ChooseServer(this, image);
+            return chosen;
         }
 
         return Adjust(RabbitMqInstanceBuilder.Build(this).WithStartTimeout(StartTimeout)) with { Source = this };

@@ -80,7 +80,7 @@ internal static partial class RedisInstanceBuilder
         var needsPassword = settings is { Password: null, IsLoginOff: false } && !directives.Any(DefaultUserRules().IsMatch);
 
         // In an image, the executable replaces the entry point, which would run it as a user without access to the directory.
-        var executable = spec.Executable ?? "redis-server";
+        var executable = spec.Executable ?? (spec.Image is null ? InstalledProgram.TryFind("redis-server") : null) ?? "redis-server";
         var instance = new ServerSpec(executable, [.. _defaults, .. includes, .. arguments])
         {
             Name = spec.Name,
@@ -90,7 +90,6 @@ internal static partial class RedisInstanceBuilder
         return instance with
         {
             Scheme = RedisInstances.Scheme,
-            InstallationAdvice = spec is { Image: null, Executable: null } ? RedisProduct.Redis.Advice : null,
             CreateProtocol = static () => new RedisProtocol(),
             Questions = answers => answers.Count > 0 ? []
                 : spec.Image is null ? [new ProgramQuestion(executable, "--version")]

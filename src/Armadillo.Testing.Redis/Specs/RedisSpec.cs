@@ -46,7 +46,7 @@ public sealed record RedisSpec : ITopologySpec
 
     /// <summary>
     /// The image to run unless a fitting server is installed. With <c>redis:7</c>, an installed version 7 fits; with a tag that names
-    /// no version, any does. <see cref="Image"/> takes precedence. Default: none.
+    /// no version, any does. <see cref="Image"/> takes precedence. Default: <c>redis:7.4</c>, and any version fits.
     /// </summary>
     [ServerChoice(YieldsTo = [nameof(Image), nameof(ExistingServer)])]
     public string? FallbackImage { get; init => field = _assigned.Add(value); }
@@ -164,9 +164,9 @@ public sealed record RedisSpec : ITopologySpec
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
-        if (this is { FallbackImage: { Length: > 0 } image, Image: null, ExistingServer: null })
+        if (this is { Image: null, ExistingServer: null } && RedisProduct.ChooseServer(this) is { } chosen)
         {
-            return RedisProduct.ChooseServer(this, image);
+            return chosen;
         }
 
         var topology = new TopologySpec { Name = Name, Instances = [RedisInstanceBuilder.Build(this)] };

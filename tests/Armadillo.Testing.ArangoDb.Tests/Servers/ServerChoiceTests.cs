@@ -39,7 +39,7 @@ public sealed class ServerChoiceTests : IAsyncLifetime
         Assert.True(ArangodLocator.Find("emulator", searchPath: null).IsEmulator);
         Assert.StartsWith("the arangod emulator", Arangod.Emulator().ToString(), StringComparison.Ordinal);
         Assert.False(ArangodLocator.Find(CreateProgram("arangod"), searchPath: null).IsEmulator);
-        Assert.Throws<ArangodNotFoundException>(() => ArangodLocator.Find(null, "/no/such/directory"));
+        Assert.False(ArangodLocator.Find(null, "/no/such/directory").IsEmulator);
     }
 
     [Theory]
@@ -62,23 +62,6 @@ public sealed class ServerChoiceTests : IAsyncLifetime
         var server = ArangodLocator.Find("docker:arangodb:3.12", searchPath: null);
 
         Assert.Equal(("arangodb:3.12", "arangod in arangodb:3.12", false), (server.Image, server.Description, server.IsEmulator));
-    }
-
-    [Fact]
-    public void Without_a_server_the_error_lists_the_ways_to_choose_one()
-    {
-        var message = Assert.Throws<ArangodNotFoundException>(() => ArangodLocator.Find(null, null)).Message;
-
-        Assert.Equal(
-            """
-            No arangod was found. Choose one of these ways:
-              - in code: the spec's property Arangod, Arangod.FromPath("/path/to/arangod"), Arangod.FromImage("arangodb:3.12") or Arangod.Emulator()
-              - the variable ARMADILLO_ARANGOD: the path of an arangod, the address of a running deployment, docker:arangodb:3.12, or the word emulator
-              - in the file armadillo.json: the key ArangoDb:Arangod, for a fixture
-              - arangod on PATH; with ArangoDb:FallbackImage, such as arangodb:3.12, that image runs wherever it is missing
-            The emulator needs the package Armadillo.ArangodEmulator, and an image needs Armadillo.Testing.Containers.
-            """.ReplaceLineEndings("\n"),
-            message);
     }
 
     [Fact]

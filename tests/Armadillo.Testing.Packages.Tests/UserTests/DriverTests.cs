@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Armadillo.Testing;
-using Armadillo.Testing.Containers;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.MongoDb;
@@ -51,17 +50,6 @@ public sealed class MongoDriverTests(Mongo server) : IClassFixture<Mongo>
                 orders.InsertOne(new BsonDocument("product", "tea"));
             }
         })));
-    }
-}
-
-public sealed class YamlTests
-{
-    [Fact]
-    public void A_compose_file_is_read()
-    {
-        File.WriteAllText("compose.yaml", "services: { first: &cache { image: 'redis:7' }, second: { <<: *cache } }");
-
-        Assert.Equal(["first", "second"], new ComposeSpec("compose.yaml").ToTopologySpec().Instances.Select(spec => spec.Name).Order());
     }
 }
 

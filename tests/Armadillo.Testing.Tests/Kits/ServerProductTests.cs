@@ -37,6 +37,33 @@ public sealed class ServerProductTests
         Assert.Equal(description, topology.ServerDescription);
     }
 
+    [Fact]
+    public void Without_an_installed_server_the_default_image_runs() => Assert.Equal("cache:7", _product.ChooseDefaultImage(null)?.Image);
+
+    [Theory]
+    [InlineData("4.4.1", "cache:7", 2)]
+    [InlineData("6.2.1", null, 1)]
+    [InlineData("unknown", null, 2)]
+    public void The_default_image_replaces_only_a_server_that_is_too_old_and_a_newer_one_is_asked_once(
+        string version, string? image, int starts)
+    {
+        var directory = Directory.CreateTempSubdirectory();
+        try
+        {
+            var executable = Path.Combine(directory.FullName, "cache");
+            File.WriteAllText(executable, $"#!/bin/sh\necho >> \"$0.starts\"\necho cache {version}\n");
+            File.SetUnixFileMode(executable, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+            Assert.Equal(image, _product.ChooseDefaultImage(executable)?.Image);
+            Assert.Equal(image, _product.ChooseDefaultImage(executable)?.Image);
+            Assert.Equal(starts, File.ReadAllLines($"{executable}.starts").Length);
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
     [Theory]
     [InlineData(nameof(PackageManager.Apt), false, "Install Cache: apt-get install cache-server. ")]
     [InlineData(nameof(PackageManager.Homebrew), false, "Install Cache: brew install cache. ")]

@@ -15,6 +15,23 @@ public sealed class ReplicatedShop() : WebFixture<Program>(
     new RedisSpec { Name = "Copy", ReplicaOf = "Cache" },
     new ClusterSpec { Name = "Library", Agents = 1, DbServers = 1 });
 
+public sealed class PooledShop : PostgresFixture
+{
+    protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true };
+}
+
+public sealed class PgBouncerScenarios(PostgresDatabase database) : IClassFixture<PooledShop>
+{
+    [Fact]
+    public async Task A_query_passes_through_the_pooler()
+    {
+        await using var source = NpgsqlDataSource.Create(database.PooledConnectionString);
+        await using var command = source.CreateCommand("SELECT 1");
+
+        Assert.Equal(1, await command.ExecuteScalarAsync());
+    }
+}
+
 /// <summary>Servers that reach each other, behind the links of a web fixture.</summary>
 public sealed class SeveralServerScenarios(ReplicatedShop shop, ArangoCluster cluster, IFaults faults)
 {

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Armadillo.Testing.Kits;
 
-/// <summary>The result of <see cref="ServerProduct.Choose"/>.</summary>
+/// <summary>The server that a <see cref="ServerProduct"/> has chosen.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ServerChoice
 {
@@ -40,5 +40,16 @@ public sealed class ServerChoice
         var instances = topology.Instances.Select(instance =>
             Image is not null && instance.Container is not null ? instance with { InstallationAdvice = _advice } : instance);
         return topology with { ServerDescription = _description, Instances = [.. instances] };
+    }
+
+    /// <summary>Does the same for an instance that only accompanies the server, such as a connection pooler.</summary>
+    /// <param name="topology">The topology of the server.</param>
+    /// <param name="name">The name of the instance.</param>
+    public TopologySpec ExplainCompanion(TopologySpec topology, string name)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        var instances = topology.Instances.Select(instance =>
+            instance.Name == name ? instance with { InstallationAdvice = _advice } : instance);
+        return topology with { ServerDescription = $"{topology.ServerDescription} with {_description}", Instances = [.. instances] };
     }
 }

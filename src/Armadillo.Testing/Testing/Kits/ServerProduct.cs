@@ -9,9 +9,9 @@ namespace Armadillo.Testing.Kits;
 /// <summary>The server of a kit: how a user gets it, and whether the installed one can take the place of an image.</summary>
 /// <param name="name">For example <c>PostgreSQL</c>.</param>
 /// <param name="section">The section of the kit's settings.</param>
-/// <param name="exampleImage">For example <c>postgres:17</c>.</param>
+/// <param name="defaultImage">The image that runs where the server is not installed, for example <c>postgres:18</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ServerProduct(string name, string section, string exampleImage)
+public sealed partial class ServerProduct(string name, string section, string defaultImage)
 {
     private static readonly TimeSpan _versionTimeout = TimeSpan.FromSeconds(30);
 
@@ -27,11 +27,14 @@ public sealed partial class ServerProduct(string name, string section, string ex
     /// <summary>Whether it has a build for Windows. Default: true.</summary>
     public bool RunsOnWindows { get; init; } = true;
 
-    /// <summary>The setting that names an installation in another place. Default: <c>Executable</c>.</summary>
-    public string PathSetting { get; init; } = "Executable";
+    /// <summary>The setting that names an installation in another place, if there is one. Default: <c>Executable</c>.</summary>
+    public string? PathSetting { get; init; } = "Executable";
 
     /// <summary>Whether the kit has the setting <c>ExistingServer</c>. Default: true.</summary>
     public bool HasExistingServer { get; init; } = true;
+
+    /// <summary>Further ways to get a server, as sentences. Default: none.</summary>
+    public string? Alternatives { get; init; }
 
     /// <summary>How many numbers of a version name a release series, as 2 do in <c>7.4</c>. Default: 2.</summary>
     public int SeriesLength { get; init; } = 2;
@@ -39,8 +42,17 @@ public sealed partial class ServerProduct(string name, string section, string ex
     /// <summary>The oldest version that the kit can run. Default: any.</summary>
     public Version? OldestVersion { get; init; }
 
+    /// <summary>The image that runs where the server is not installed.</summary>
+    public string DefaultImage => defaultImage;
+
     /// <summary>The ways to get the server that exist on this operating system, as sentences.</summary>
     public string Advice => GetAdvice(PackageManagers.Find(), HostPlatform.IsWindows);
+
+    private string EngineOrInstallation =>
+        GetInstallation(PackageManagers.Find(), HostPlatform.IsWindows, "Start Docker or Podman, or install");
+
+    private string OtherWays =>
+        (HasExistingServer ? $" To use a server that is already running, set {section}:ExistingServer." : "") + $" {Alternatives}".TrimEnd();
 
     /// <summary>Returns the release series that the tag of an image begins with; <see langword="null"/> when it names none.</summary>
     /// <param name="image">For example <c>redis:7.4.1-alpine</c>, for which the result is <c>7.4</c>.</param>
@@ -75,15 +87,36 @@ public sealed partial class ServerProduct(string name, string section, string ex
         }
 
         var isOtherSeries = series is not null && !$"{version}.".StartsWith($"{series}.", StringComparison.Ordinal);
-        var isTooOld = Version.TryParse(version?.Contains('.', StringComparison.Ordinal) is true ? version : $"{version}.0", out var number)
-            && number < OldestVersion;
-        return isOtherSeries || isTooOld
+        return isOtherSeries || IsTooOld(version)
             ? ChooseImage($"the installed {name} has version {version}")
             : new ServerChoice(executable, image, $"the installed {name} {version}".TrimEnd(), advice: null);
 
-        ServerChoice ChooseImage(string reason) => RequireImage(
-            image, reason, GetInstallation(PackageManagers.Find(), HostPlatform.IsWindows, "Start Docker or Podman, or install"));
+        ServerChoice ChooseImage(string reason) => RequireImage(image, reason, EngineOrInstallation);
     }
+
+    /// <summary>Decides between the installed server, of any series, and the default image, for a spec that names no server.</summary>
+    /// <param name="executable">The path of the installed server; <see langword="null"/> when there is none.</param>
+    /// <returns><see langword="null"/> when the installed server runs.</returns>
+    public ServerChoice? ChooseDefaultImage(string? executable)
+    {
+        if (executable is null)
+        {
+            return RequireDefaultImage(defaultImage, $"{name} is not installed");
+        }
+
+        return FindUnsupportedVersion(executable) is { } version
+            ? RequireDefaultImage(defaultImage, $"the installed {name} has version {version}")
+            : null;
+    }
+
+    /// <summary>Chooses an image that no setting names, for a reason that only the kit knows.</summary>
+    /// <param name="image">The image.</param>
+    /// <param name="reason">Why no installed server fits, as the words after "because".</param>
+    public ServerChoice RequireDefaultImage(string image, string reason) => new(
+        installed: null,
+        image,
+        $"the image {image} ({reason})",
+        $"The image {image} is needed, because {reason}. {EngineOrInstallation}{OtherWays}");
 
     /// <summary>Chooses the image of the setting <c>FallbackImage</c> for a reason that only the kit knows.</summary>
     /// <param name="image">The image.</param>
@@ -95,12 +128,9 @@ public sealed partial class ServerProduct(string name, string section, string ex
         $"the image {image} ({reason})",
         $"The image {image} of {section}:FallbackImage is needed, because {reason}. {remedy}");
 
-    internal string GetAdvice(PackageManager manager, bool isWindows)
-    {
-        var existing = HasExistingServer ? $" To use a server that is already running, set {section}:ExistingServer." : "";
-        return $"{GetInstallation(manager, isWindows, "Install")} To run it in Docker or Podman wherever it is not installed, reference "
-            + $"the package Armadillo.Testing.Containers, and set {section}:FallbackImage to an image such as {exampleImage}.{existing}";
-    }
+    internal string GetAdvice(PackageManager manager, bool isWindows) =>
+        $"{GetInstallation(manager, isWindows, "Install")} To run it in Docker or Podman instead, set {section}:FallbackImage to an image "
+        + $"such as {defaultImage}.{OtherWays}";
 
     private static string? AskForVersion(string executable)
     {
@@ -143,7 +173,34 @@ public sealed partial class ServerProduct(string name, string section, string ex
             return $"{name} has no build for Windows.";
         }
 
-        var place = $"For an installation that is not on PATH, set {section}:{PathSetting}.";
-        return command is null ? $"{verb} {name} from its makers. {place}" : $"{verb} {name}: {command}. {place}";
+        var place = PathSetting is null ? "" : $" For an installation that is not on PATH, set {section}:{PathSetting}.";
+        return command is null ? $"{verb} {name} from its makers.{place}" : $"{verb} {name}: {command}.{place}";
+    }
+
+    private bool IsTooOld(string? version) =>
+        Version.TryParse(version?.Contains('.', StringComparison.Ordinal) is true ? version : $"{version}.0", out var number)
+        && number < OldestVersion;
+
+    /// <returns>Null when the executable is new enough, or does not tell its version.</returns>
+    private string? FindUnsupportedVersion(string executable)
+    {
+        if (OldestVersion is null)
+        {
+            return null;
+        }
+
+        var accepted = new AcceptedExecutable(executable, OldestVersion);
+        if (accepted.IsKnown || AskForVersion(executable) is not { } version)
+        {
+            return null;
+        }
+
+        if (IsTooOld(version))
+        {
+            return version;
+        }
+
+        accepted.Remember();
+        return null;
     }
 }

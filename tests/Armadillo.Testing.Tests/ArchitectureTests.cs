@@ -33,7 +33,9 @@ public sealed partial class ArchitectureTests
             var references = XDocument.Load(Path.Combine(_sources, project!, project + ".csproj")).Descendants("ProjectReference")
                 .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value));
 
-            string[] expected = KitNames().IsMatch(project!) ? ["Armadillo.Testing", "Armadillo.Testing.Containers"] : ["Armadillo.Testing"];
+            string[] expected = KitNames().IsMatch(project!)
+                ? ["Armadillo.Testing", "Armadillo.Testing.Containers"]
+                : ["Armadillo.Testing"];
 
             // The adapter for xUnit v3 also references a second build of itself.
             Assert.Equal(expected, references.Where(name => !name.StartsWith(project + ".", StringComparison.Ordinal)));

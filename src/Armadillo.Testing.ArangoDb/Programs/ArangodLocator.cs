@@ -24,7 +24,9 @@ internal static class ArangodLocator
     public static (Arangod Arangod, ServerChoice? Choice) Choose(string? fallbackImage)
     {
         var installed = InstalledProgram.TryFind("arangod");
-        var choice = string.IsNullOrEmpty(fallbackImage) ? _product.ChooseDefaultImage(installed) : _product.Choose(fallbackImage, installed);
+        var choice = string.IsNullOrEmpty(fallbackImage)
+            ? _product.ChooseDefaultImage(installed)
+            : _product.Choose(fallbackImage, installed);
         return (choice?.Image is { } image ? Arangod.FromImage(image) : Arangod.FromPath(installed!), choice);
     }
 

@@ -24,7 +24,8 @@ internal static partial class PostgresProduct
     public static TopologySpec? ChoosePgBouncer(PostgresSpec spec)
     {
         var choice = _pgBouncer.ChooseDefaultImage(InstalledProgram.TryFind("pgbouncer"));
-        return choice?.ExplainCompanion((spec with { PgBouncerImage = choice.Image }).ToTopologySpec(), PgBouncerBuilder.GetName(spec.Name));
+        var name = PgBouncerBuilder.GetName(spec.Name);
+        return choice?.ExplainCompanion((spec with { PgBouncerImage = choice.Image }).ToTopologySpec(), name);
     }
 
     /// <returns>Null when the spec runs as it is.</returns>

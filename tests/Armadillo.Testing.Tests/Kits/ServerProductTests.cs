@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Tests.Kits;
@@ -44,6 +45,7 @@ public sealed class ServerProductTests
     [InlineData("4.4.1", "cache:7", 2)]
     [InlineData("6.2.1", null, 1)]
     [InlineData("unknown", null, 2)]
+    [UnsupportedOSPlatform("windows")]
     public void The_default_image_replaces_only_a_server_that_is_too_old_and_a_newer_one_is_asked_once(
         string version, string? image, int starts)
     {

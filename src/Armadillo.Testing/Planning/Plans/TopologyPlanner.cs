@@ -143,7 +143,7 @@ internal sealed class TopologyPlanner(
             Index = earlier.Where(other => other.Role == spec.Role).Select(other => other.Index).DefaultIfEmpty().Max() + 1,
         };
 
-    /// <summary>Nobody has asked for a default or fallback image outright, so a missing engine is reported with the reason for needing one.</summary>
+    /// <summary>Nobody has asked for a default or fallback image, so a missing engine is reported with the reason for it.</summary>
     private async Task CheckEngineForFallbackAsync(TopologySpec spec, CancellationToken cancellationToken)
     {
         foreach (var instance in spec.Instances.Where(instance => instance is { Container: not null, InstallationAdvice: not null }))

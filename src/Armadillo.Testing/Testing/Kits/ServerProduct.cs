@@ -52,7 +52,8 @@ public sealed partial class ServerProduct(string name, string section, string de
         GetInstallation(PackageManagers.Find(), HostPlatform.IsWindows, "Start Docker or Podman, or install");
 
     private string OtherWays =>
-        (HasExistingServer ? $" To use a server that is already running, set {section}:ExistingServer." : "") + $" {Alternatives}".TrimEnd();
+        (HasExistingServer ? $" To use a server that is already running, set {section}:ExistingServer." : "")
+        + $" {Alternatives}".TrimEnd();
 
     /// <summary>Returns the release series that the tag of an image begins with; <see langword="null"/> when it names none.</summary>
     /// <param name="image">For example <c>redis:7.4.1-alpine</c>, for which the result is <c>7.4</c>.</param>

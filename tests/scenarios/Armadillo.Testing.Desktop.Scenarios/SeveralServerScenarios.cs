@@ -20,7 +20,7 @@ public sealed class PooledShop : PostgresFixture
     protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true };
 }
 
-public sealed class PgBouncerScenarios(PostgresDatabase database) : IClassFixture<PooledShop>
+public sealed class PgBouncerScenarios(Postgres.TestDatabase database) : IClassFixture<PooledShop>
 {
     [Fact]
     public async Task A_query_passes_through_the_pooler()

@@ -23,9 +23,26 @@ internal static partial class PostgresProduct
     /// <returns>Null when the spec runs as it is.</returns>
     public static TopologySpec? ChoosePgBouncer(PostgresSpec spec)
     {
-        var choice = _pgBouncer.ChooseDefaultImage(InstalledProgram.TryFind("pgbouncer"));
-        var name = PgBouncerBuilder.GetName(spec.Name);
-        return choice?.ExplainCompanion((spec with { PgBouncerImage = choice.Image }).ToTopologySpec(), name);
+        if (_pgBouncer.ChooseDefaultImage(InstalledProgram.TryFind("pgbouncer")) is not { } choice)
+        {
+            return null;
+        }
+
+        var pooled = spec with { PgBouncerImage = choice.Image };
+        var topology = pooled.ToTopologySpec();
+
+        // A container in a virtual machine, as with Docker Desktop, cannot reach a server that is a process of this machine.
+        if (topology.Source is PostgresSpec { Image: null })
+        {
+            if (NamesInstallation(spec))
+            {
+                return null;
+            }
+
+            topology = MoveServerToImage(pooled);
+        }
+
+        return choice.ExplainCompanion(topology, PgBouncerBuilder.GetName(spec.Name));
     }
 
     /// <returns>Null when the spec runs as it is.</returns>
@@ -36,8 +53,19 @@ internal static partial class PostgresProduct
             return ChooseWithFallback(spec, image);
         }
 
-        var choice = spec is { Executable: null, ProgramDirectory: null } ? ChooseDefaultImage(spec.Version) : null;
+        var choice = NamesInstallation(spec) ? null : ChooseDefaultImage(spec.Version);
         return choice?.Explain((spec with { Image = choice.Image, Version = null }).ToTopologySpec());
+    }
+
+    private static bool NamesInstallation(PostgresSpec spec) => (spec.Executable ?? spec.ProgramDirectory) is not null;
+
+    private static string GetDefaultImage(int? version) => version is null ? Product.DefaultImage : $"postgres:{Format(version)}";
+
+    private static TopologySpec MoveServerToImage(PostgresSpec spec)
+    {
+        var image = spec.FallbackImage is { Length: > 0 } fallback ? fallback : GetDefaultImage(spec.Version);
+        var choice = _pgBouncer.RequireDefaultImage(image, "PgBouncer runs in a container");
+        return choice.Explain((spec with { Image = image, ImageVersion = spec.Version, Version = null }).ToTopologySpec());
     }
 
     /// <summary>An untested version gets no image, and so the error that lists the installed ones.</summary>
@@ -48,7 +76,7 @@ internal static partial class PostgresProduct
         {
             return installed.Contains(required) || required > PostgresInstallation.NewestVersion
                 ? null
-                : Product.RequireDefaultImage($"postgres:{Format(required)}", $"PostgreSQL {Format(required)} is not installed");
+                : Product.RequireDefaultImage(GetDefaultImage(required), $"PostgreSQL {Format(required)} is not installed");
         }
 
         return installed switch

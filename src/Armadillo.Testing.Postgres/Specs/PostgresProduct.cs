@@ -1,16 +1,94 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Pooling;
 using Armadillo.Testing.Postgres.Programs;
 
 namespace Armadillo.Testing.Postgres.Specs;
 
-/// <summary>Chooses between the installed PostgreSQL and the fallback image.</summary>
+/// <summary>Chooses between the installed PostgreSQL or PgBouncer and an image.</summary>
 internal static partial class PostgresProduct
 {
+    private static readonly ServerProduct _pgBouncer = new("PgBouncer", "Postgres", "edoburu/pgbouncer:v1.25.2-p0")
+    {
+        AptPackage = "pgbouncer",
+        DnfPackage = "pgbouncer",
+        HomebrewFormula = "pgbouncer",
+        PathSetting = null,
+        HasExistingServer = false,
+    };
+
     private static ServerProduct Product => PostgresInstallation.Product;
 
-    public static TopologySpec ChooseServer(PostgresSpec spec, string image)
+    /// <returns>Null when the spec runs as it is.</returns>
+    public static TopologySpec? ChoosePgBouncer(PostgresSpec spec)
+    {
+        if (_pgBouncer.ChooseDefaultImage(InstalledProgram.TryFind("pgbouncer")) is not { } choice)
+        {
+            return null;
+        }
+
+        var pooled = spec with { PgBouncerImage = choice.Image };
+        var topology = pooled.ToTopologySpec();
+
+        // A container in a virtual machine, as with Docker Desktop, cannot reach a server that is a process of this machine.
+        if (topology.Source is PostgresSpec { Image: null })
+        {
+            if (NamesInstallation(spec))
+            {
+                return null;
+            }
+
+            topology = MoveServerToImage(pooled);
+        }
+
+        return choice.ExplainCompanion(topology, PgBouncerBuilder.GetName(spec.Name));
+    }
+
+    /// <returns>Null when the spec runs as it is.</returns>
+    public static TopologySpec? ChooseServer(PostgresSpec spec)
+    {
+        if (spec.FallbackImage is { Length: > 0 } image)
+        {
+            return ChooseWithFallback(spec, image);
+        }
+
+        var choice = NamesInstallation(spec) ? null : ChooseDefaultImage(spec.Version);
+        return choice?.Explain((spec with { Image = choice.Image, Version = null }).ToTopologySpec());
+    }
+
+    private static bool NamesInstallation(PostgresSpec spec) => (spec.Executable ?? spec.ProgramDirectory) is not null;
+
+    private static string GetDefaultImage(int? version) => version is null ? Product.DefaultImage : $"postgres:{Format(version)}";
+
+    private static TopologySpec MoveServerToImage(PostgresSpec spec)
+    {
+        var image = spec.FallbackImage is { Length: > 0 } fallback ? fallback : GetDefaultImage(spec.Version);
+        var choice = _pgBouncer.RequireDefaultImage(image, "PgBouncer runs in a container");
+        return choice.Explain((spec with { Image = image, ImageVersion = spec.Version, Version = null }).ToTopologySpec());
+    }
+
+    /// <summary>An untested version gets no image, and so the error that lists the installed ones.</summary>
+    private static ServerChoice? ChooseDefaultImage(int? version)
+    {
+        var installed = PostgresInstallation.FindAll().ConvertAll(installation => installation.Version);
+        if (version is { } required)
+        {
+            return installed.Contains(required) || required > PostgresInstallation.NewestVersion
+                ? null
+                : Product.RequireDefaultImage(GetDefaultImage(required), $"PostgreSQL {Format(required)} is not installed");
+        }
+
+        return installed switch
+        {
+            [] => Product.ChooseDefaultImage(executable: null),
+            [< PostgresInstallation.MinVersion and var newest, ..] =>
+                Product.RequireDefaultImage(Product.DefaultImage, $"the installed PostgreSQL has version {Format(newest)}"),
+            _ => null,
+        };
+    }
+
+    private static TopologySpec ChooseWithFallback(PostgresSpec spec, string image)
     {
         var tagged = VersionOfExtensionImage().Match(image) is { Success: true } match ? match.Value : Product.GetSeries(image);
         var version = spec.Version ?? (int.TryParse(tagged, CultureInfo.InvariantCulture, out var number) ? number : null);

@@ -42,7 +42,14 @@ public sealed class InitialDataTests() : TestsInDirectory("initial-data-")
         var spec = new MariaDbSpec { Executable = Prerequisites.MySqlServer, CacheDirectory = Cache, LoadTimeZones = false };
 
         await using var first = await KitTopology.StartAsync(spec with { User = "first" });
-        await using var second = await KitTopology.StartAsync(spec with { Password = "another" });
+        await using var second = await KitTopology.StartAsync(spec with
+        {
+            Password = "another",
+            Adjust = topology => topology with
+            {
+                Instances = [.. topology.Instances.Select(server => server with { Stop = server.Stop with { MayKillAtEnd = false } })],
+            },
+        });
 
         Assert.Equal((true, false), (HasInitialized(first), HasInitialized(second)));
         Assert.NotEqual(await QueryAsync(first, "SELECT @@server_uuid"), await QueryAsync(second, "SELECT @@server_uuid"));

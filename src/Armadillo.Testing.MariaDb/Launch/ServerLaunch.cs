@@ -53,7 +53,9 @@ internal sealed partial class ServerLaunch(ServerOptions options)
             CreateProtocol = () => new MariaDbProtocol { HasDefaultTls = HasDefaultTls },
             IsRoutineLogLine = static line => line.Contains(" [Note] ", StringComparison.Ordinal),
             Questions = answers => answers.Count == 0 ? questions : [],
-            Stop = server.Stop with { Prepare = PrepareStopAsync },
+
+            // An image may hold a build with a sanitizer, which nothing would notice.
+            Stop = server.Stop with { Prepare = PrepareStopAsync, MayKillAtEnd = installed is not null },
             Arguments = CreateArguments,
             Prepare = async (plan, cancellationToken) =>
             {

@@ -85,7 +85,9 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         Readiness = spec.Image is null ? PluginSet.AreStarted : PluginSet.AreStarted.Then(Condition.Tcp()),
         IsRoutineLogLine = static line => line.Contains(" [info] ", StringComparison.Ordinal),
         IsImportantLogLine = static line => line.Contains(" [error] ", StringComparison.Ordinal),
-        Stop = new StopSpec { IsSignalExitClean = true },
+
+        // Its shutdown takes 7 s.
+        Stop = new StopSpec { MayKillAtEnd = true },
     };
 
     private static string GetPath(PlanContext plan, string file) => Path.Combine(plan.Self.Directories.Root, file);

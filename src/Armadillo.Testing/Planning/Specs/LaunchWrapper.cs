@@ -87,7 +87,7 @@ public sealed record LaunchWrapper
         Diagnostics = [.. spec.Diagnostics, .. Diagnostics],
         TimeoutMultiplier = spec.TimeoutMultiplier * TimeoutMultiplier,
         StartTimeout = spec.StartTimeout * TimeoutMultiplier,
-        Stop = spec.Stop with { GracePeriod = spec.Stop.GracePeriod * TimeoutMultiplier },
+        Stop = spec.Stop with { GracePeriod = spec.Stop.GracePeriod * TimeoutMultiplier, MayKillAtEnd = false },
     };
 
     /// <summary>Returns the full path, because the wrapper runs in another directory.</summary>

@@ -41,6 +41,16 @@ public sealed record StopSpec
     public Func<IInstanceInfo, CancellationToken, Task>? Prepare { get; init; }
 
     /// <summary>
+    /// For kits: whether the server may be killed when the whole topology ends, because its data is deleted then. Default: false.
+    /// </summary>
+    /// <remarks>
+    /// The stop stays graceful if the directory is kept, if the spec changes how the server is stopped or forbids texts in its log, under a
+    /// wrapper, and for a process that may have been built with a sanitizer or for coverage. A container is not searched for such a build.
+    /// </remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool MayKillAtEnd { get; init; }
+
+    /// <summary>
     /// The time between the stop request and SIGKILL. Default: 30 s; multiplied by the option TimeoutMultiplier. After a test that timed
     /// out, a server that writes nothing for 5 s is killed earlier, because it probably hangs.
     /// </summary>

@@ -18,7 +18,7 @@ internal sealed class StopSequence(TopologyParts parts)
 
     private TimeSpan StopTimeout => Spec.StopTimeout * parts.SlowestInstanceMultiplier;
 
-    /// <summary>Stops all instances gracefully.</summary>
+    /// <summary>Stops all instances, gracefully unless their shutdown is of no use.</summary>
     public async Task<TopologyStopResult> RunAsync(CancellationToken cancellationToken)
     {
         using var activity = Telemetry.TraceTopologyStop(parts.Name);
@@ -131,6 +131,11 @@ internal sealed class StopSequence(TopologyParts parts)
             await Task.WhenAll(dependents).ConfigureAwait(false);
             try
             {
+                if (!parts.Workspace.IsToBeKept && ShutdownNeed.IsAbsent(instance))
+                {
+                    await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
+                }
+
                 var stop = await instance.StopAsync(cancellationToken).ConfigureAwait(false);
                 lock (_stops)
                 {

@@ -11,6 +11,9 @@ internal sealed class Account(string user)
 {
     public string Quoted => $"{SqlText.String(user)}@'%'";
 
+    /// <summary>The statement that drops it. Its connections stay open.</summary>
+    public string Drop => $"DROP USER IF EXISTS {Quoted}";
+
     /// <summary>Returns the clause that sets a password. MySQL keeps it out of its logs; MariaDB does not, so it gets the hash.</summary>
     [SuppressMessage("Security", "CA5350", Justification = "The server's plugin mysql_native_password prescribes SHA-1.")]
     public static string Identify(Product product, string password) => product.IsMySql || password.Length == 0

@@ -22,6 +22,8 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
     /// <summary>The part that <see cref="ReadMySqlStateAsync"/> has read.</summary>
     private HashSet<(string Name, string Text)> MySqlState { get; init; } = [];
 
+    public bool HasEvents => _definitions.Any(definition => definition.Name.StartsWith("event ", StringComparison.Ordinal));
+
     public static async Task<Definitions> ReadAsync(SqlSession session, CancellationToken cancellationToken)
     {
         var isMySql = session.Product.IsMySql;
@@ -64,7 +66,7 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
     /// Looks for what changes in MySQL without a schema statement: system tables, persisted variables, and events, which can expire.
     /// </summary>
     public async Task<bool> MayHaveUncountedChangeAsync(SqlSession session, CancellationToken cancellationToken) =>
-        _definitions.Any(definition => definition.Name.StartsWith("event ", StringComparison.Ordinal))
+        HasEvents
             || !MySqlState.SetEquals((await ReadMySqlStateAsync(session, cancellationToken).ConfigureAwait(false)).Select(ToDefinition));
 
     /// <summary>Says what differs from the baseline; <see langword="null"/> when nothing does.</summary>

@@ -14,6 +14,9 @@ internal sealed class SqlBaselines(Topology topology, ServerContext server, Time
 
     public TimeProvider Time => time;
 
+    /// <summary>Drops the test databases that wait for reuse, which no baseline includes.</summary>
+    public required Func<CancellationToken, Task> DropUnusedDatabasesAsync { get; init; }
+
     public BaselineSession Connection { get; } = new(server);
 
     /// <summary>How often code outside of tests has added something that the baseline must include.</summary>

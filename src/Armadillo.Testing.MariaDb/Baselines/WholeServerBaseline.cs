@@ -29,6 +29,7 @@ internal abstract class WholeServerBaseline(SqlBaselines all) : SqlBaseline(all)
             return "the server was restarted, so it no longer knows what was changed";
         }
 
+        await DropUnusedDatabasesAsync(cancellationToken).ConfigureAwait(false);
         var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
         if (_isRestored)
         {
@@ -91,6 +92,7 @@ internal abstract class WholeServerBaseline(SqlBaselines all) : SqlBaseline(all)
             return false;
         }
 
+        await DropUnusedDatabasesAsync(cancellationToken).ConfigureAwait(false);
         var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
         return (await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false)).HasSchemaStatementsSince(Mark)
             && await FindDropStatementsAsync(session, cancellationToken).ConfigureAwait(false) is [_, ..];

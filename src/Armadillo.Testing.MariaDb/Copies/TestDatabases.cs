@@ -14,7 +14,17 @@ internal sealed class TestDatabases(ServerContext server)
     private readonly DatabaseTemplate _template = new(server);
     private int _lastNumber;
 
-    public string GetConnectionString(string name) => Login.Parse(server.Instance.Access["connectionString"]).ToConnectionString(name);
+    public static async Task ClearPoolsAsync(string connectionString, CancellationToken cancellationToken)
+    {
+        foreach (var variation in new[] { connectionString, Login.AllowUserVariables(connectionString) })
+        {
+            using var pooled = new MySqlConnection(variation);
+            await MySqlConnection.ClearPoolAsync(pooled, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public string GetConnectionString(string name, string? user = null) =>
+        (Login.Parse(server.Instance.Access["connectionString"]) with { User = user ?? server.User }).ToConnectionString(name);
 
     /// <returns>The name of the new database.</returns>
     public async Task<string> CreateAsync(CancellationToken cancellationToken)
@@ -40,11 +50,7 @@ internal sealed class TestDatabases(ServerContext server)
 
     public async Task DropAsync(string name, CancellationToken cancellationToken)
     {
-        foreach (var connectionString in new[] { GetConnectionString(name), Login.AllowUserVariables(GetConnectionString(name)) })
-        {
-            using var pooled = new MySqlConnection(connectionString);
-            await MySqlConnection.ClearPoolAsync(pooled, cancellationToken).ConfigureAwait(false);
-        }
+        await ClearPoolsAsync(GetConnectionString(name), cancellationToken).ConfigureAwait(false);
 
         // Each variation of the connection string has a pool of its own, and an open transaction would block the drop.
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);

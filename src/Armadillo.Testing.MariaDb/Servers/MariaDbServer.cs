@@ -3,6 +3,7 @@ using Armadillo.Testing.MariaDb.Baselines;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Idle;
+using Armadillo.Testing.MariaDb.Reuse;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Wire;
 using Armadillo.Testing.MigrationFolders;
@@ -23,14 +24,14 @@ public sealed class MariaDbServer : IRecordableResource
 {
     private readonly Topology _topology;
     private readonly ServerContext _context;
-    private readonly TestDatabases _databases;
+    private readonly DatabasePool _databases;
 
-    internal MariaDbServer(Topology topology, ServerContext context, SqlBaselines baselines)
+    internal MariaDbServer(Topology topology, ServerContext context, TimeProvider time)
     {
         _topology = topology;
         _context = context;
-        _databases = new TestDatabases(context);
-        Baselines = baselines;
+        _databases = new DatabasePool(context, new TestDatabases(context), time);
+        Baselines = new SqlBaselines(topology, context, time) { DropUnusedDatabasesAsync = _databases.ClearAsync };
     }
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
@@ -65,11 +66,11 @@ public sealed class MariaDbServer : IRecordableResource
     /// </summary>
     public async Task<TestMariaDb> CreateDatabaseAsync(CancellationToken cancellationToken = default)
     {
-        var database = await CreateTestDatabaseAsync(cancellationToken).ConfigureAwait(false);
+        var database = await _databases.CreateAsync(cancellationToken).ConfigureAwait(false);
         KeepChangeOfSetUp();
         return new TestMariaDb(database.Name, database.ConnectionString, Instance, async () =>
         {
-            await database.DisposeAsync().ConfigureAwait(false);
+            await database.ReturnAsync().ConfigureAwait(false);
             KeepChangeOfSetUp();
         });
     }
@@ -80,9 +81,16 @@ public sealed class MariaDbServer : IRecordableResource
 
     internal async Task<TestMariaDb> CreateTestDatabaseAsync(CancellationToken cancellationToken)
     {
-        var name = await _databases.CreateAsync(cancellationToken).ConfigureAwait(false);
-        return new TestMariaDb(
-            name, _databases.GetConnectionString(name), Instance, () => _databases.DropAsync(name, CancellationToken.None));
+        // After a test with exclusive access, the reset of the whole server would drop the database anyway.
+        var database = await (_topology.IsShared() ? _databases.TakeAsync(cancellationToken) : _databases.CreateAsync(cancellationToken))
+            .ConfigureAwait(false);
+        return new TestMariaDb(database.Name, database.ConnectionString, Instance, database.ReturnAsync);
+    }
+
+    internal async ValueTask CloseAsync()
+    {
+        await _databases.DisposeAsync().ConfigureAwait(false);
+        await Baselines.DisposeAsync().ConfigureAwait(false);
     }
 
     internal Task<bool> IsWaitingForLockAsync(long connection, CancellationToken cancellationToken) =>

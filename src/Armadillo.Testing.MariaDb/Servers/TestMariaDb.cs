@@ -39,7 +39,8 @@ public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncD
     string IRecordableResource.RecordedDatabase => Name;
 
     /// <summary>
-    /// Closes the connections to the database and drops it. The library calls this for a database that it injected into a test class.
+    /// Closes the connections to the database, and drops it or resets it for a later test. The library calls this for a database that it
+    /// injected into a test class.
     /// </summary>
     public ValueTask DisposeAsync() => new(Interlocked.Exchange(ref _dropAsync, null)?.Invoke() ?? Task.CompletedTask);
 

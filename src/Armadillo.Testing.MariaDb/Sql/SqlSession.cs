@@ -33,8 +33,8 @@ internal sealed class SqlSession : IAsyncDisposable
 
     public Product Product { get; private set; } = Product.MariaDb;
 
-    /// <summary>On an existing server, the only database that the kit may compare and change; otherwise null.</summary>
-    public string? OnlyDatabase { get; private set; }
+    /// <summary>The only database that the session compares and changes, as on an existing server; null for all.</summary>
+    public string? OnlyDatabase { get; set; }
 
     public static async Task<SqlSession> OpenAsync(ServerContext server, CancellationToken cancellationToken)
     {

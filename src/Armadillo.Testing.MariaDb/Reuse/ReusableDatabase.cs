@@ -1,0 +1,132 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Accounts;
+using Armadillo.Testing.MariaDb.Baselines;
+using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Copies;
+using Armadillo.Testing.MariaDb.Sql;
+using MySqlConnector;
+
+namespace Armadillo.Testing.MariaDb.Reuse;
+
+/// <summary>
+/// A copy of the main database that serves one test after another. Each test logs in with an account of its own, which ends with the test.
+/// </summary>
+internal sealed class ReusableDatabase(ServerContext server, string name, SqlSession session, TimeProvider time) : IAsyncDisposable
+{
+    private static readonly TimeSpan _disconnectionInterval = TimeSpan.FromMilliseconds(1);
+
+    private DirectoryInfo? _storage;
+    private SavedDatabases _saved = null!;
+    private HashSet<string> _grants = [];
+    private int _uses;
+
+    public string Name => name;
+
+    /// <summary>The account of the current test.</summary>
+    public string User => $"{name}_{_uses}";
+
+    /// <summary>Records the state of the new copy.</summary>
+    /// <returns>Whether a reset can give the next test exactly what a new copy has.</returns>
+    public async Task<bool> TryCaptureAsync(CancellationToken cancellationToken)
+    {
+        session.OnlyDatabase = name;
+        var store = new RowStore(() => (_storage = new DirectoryInfo(server.Instance.Directories.Root).CreateSubdirectory(name)).FullName);
+        var withoutExclusions = server with { Exclusions = new ResetExclusions([]), HasLastingApplication = false };
+        var options = new CaptureOptions(store, RestoresRowOrder: true, Counters: null);
+        _saved = await SavedDatabases.CaptureAsync(session, withoutExclusions, options, cancellationToken).ConfigureAwait(false);
+        _grants = await ReadGrantsAsync(cancellationToken).ConfigureAwait(false);
+        await session.ExecuteAsync(LockRetry.NeverWait, cancellationToken).ConfigureAwait(false);
+
+        // An event would write between two tests. Neither the scores of an index nor reserved blocks of ids would be those of a new copy.
+        return !_saved.Definitions.HasEvents
+            && !_saved.Rows.Tables.Any(saved => saved.KeepsPosition || _saved.Definitions.HasFullTextIndex(saved.Table.Name));
+    }
+
+    /// <summary>Whether the server has neither been restarted nor closed the kit's connection.</summary>
+    public Task<bool> IsAliveAsync(CancellationToken cancellationToken) => session.IsAliveAsync(cancellationToken);
+
+    /// <summary>Creates the account of the next test, with the password and the privileges of root.</summary>
+    public async Task BeginUseAsync(CancellationToken cancellationToken)
+    {
+        _uses++;
+        var account = new Account(User);
+        await account.CreateAsync(session, server.Instance.Plan.DirectAccess["password"], cancellationToken).ConfigureAwait(false);
+        await account.GrantEverythingAsync(session, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Locks the test out, and puts back rows and counters.</summary>
+    /// <returns>Whether the database is as it was when it was new.</returns>
+    public async Task<bool> TryResetAsync(CancellationToken cancellationToken)
+    {
+        var retry = new LockRetry(time);
+        try
+        {
+            await retry.RunAsync(() => session.QueryAsync(new Account(User).Drop, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+            if (!await TryDisconnectAsync(cancellationToken).ConfigureAwait(false))
+            {
+                return false;
+            }
+
+            var definitions = await Definitions.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+            var grants = await ReadGrantsAsync(cancellationToken).ConfigureAwait(false);
+            if (definitions.DescribeDifference(_saved.Definitions) is not null || !grants.SetEquals(_grants))
+            {
+                return false;
+            }
+
+            // A login that was in progress meanwhile may have succeeded.
+            return await _saved.RestoreRowsAsync(session, retry, restored: [], cancellationToken).ConfigureAwait(false) is null
+                && await ListConnectionsAsync(cancellationToken).ConfigureAwait(false) is [];
+        }
+        catch (Exception e) when (e is MySqlException or TimeoutException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await session.DisposeAsync().ConfigureAwait(false);
+        if (Directory.Exists(_storage?.FullName))
+        {
+            _storage.Delete(recursive: true);
+        }
+    }
+
+    /// <returns>False if the test has used another account for the database, with which its code could connect again.</returns>
+    private async Task<bool> TryDisconnectAsync(CancellationToken cancellationToken)
+    {
+        HashSet<string> killed = [];
+        while (await ListConnectionsAsync(cancellationToken).ConfigureAwait(false) is [_, ..] connections)
+        {
+            if (connections.Exists(connection => connection[1] != User))
+            {
+                return false;
+            }
+
+            // The rollback happens after KILL has returned.
+            if (connections.TrueForAll(connection => killed.Contains(connection[0])))
+            {
+                await Task.Delay(_disconnectionInterval, time, cancellationToken).ConfigureAwait(false);
+            }
+
+            foreach (var id in connections.Select(connection => connection[0]).Where(killed.Add))
+            {
+                await session.KillAsync(id, cancellationToken).ConfigureAwait(false);
+            }
+        }
+
+        return true;
+    }
+
+    private Task<List<string[]>> ListConnectionsAsync(CancellationToken cancellationToken) => session.QueryAsync(
+        $"SELECT id, user FROM information_schema.processlist WHERE user = {SqlText.Literal(User)} OR db = {SqlText.Literal(name)}",
+        cancellationToken);
+
+    private async Task<HashSet<string>> ReadGrantsAsync(CancellationToken cancellationToken) =>
+    [
+        .. await DatabaseGrants.ReadAsync(session, name, cancellationToken).ConfigureAwait(false),
+        .. await DatabaseGrants.ReadAsync(session, Account.EscapeWildcards(name), cancellationToken).ConfigureAwait(false),
+    ];
+}

@@ -25,6 +25,14 @@ public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
     public Task MySQL_ends_transactions_in_the_same_way() => CheckTransactionsAsync(Prerequisites.MySqlServer);
 
     [Fact]
+    public Task Files_that_share_a_client_have_their_own_sessions_and_errors() => CheckSessionsAsync(null);
+
+    [Fact]
+    [Needs("mysql")]
+    [MatrixOnly(nameof(Files_that_share_a_client_have_their_own_sessions_and_errors))]
+    public Task MySQL_keeps_the_files_apart_in_the_same_way() => CheckSessionsAsync(Prerequisites.MySqlServer);
+
+    [Fact]
     [NeedsNoServer]
     public void A_file_that_a_folder_and_its_subfolder_both_supply_runs_once()
     {
@@ -48,6 +56,30 @@ public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
         ITopologySpec spec = new MariaDbSpec { Migrations = [SqlMigration.FromFile(Path.Combine(_directory, "main.sql"))] };
 
         Assert.Equal(["main.sql", "part.sql", "rows.csv"], spec.FindInputFiles().Select(Path.GetFileName));
+    }
+
+    private async Task CheckSessionsAsync(string? executable)
+    {
+        string[] scripts =
+        [
+            "CREATE TABLE t (n int); INSERT INTO t VALUES (1); SET @leak = 1, sql_mode = 'ANSI_QUOTES'; USE mysql",
+            "INSERT INTO t VALUES (length(\"ab\") + ifnull(@leak, 0)) -- no semicolon",
+            "DELIMITER //\nINSERT INTO t VALUES (3)//\nCREATE TEMPORARY TABLE t (other int)//",
+            "INSERT INTO t (n) VALUES (4);\n/* never closed",
+            "INSERT INTO t VALUES (5);\nSET @all = (SELECT group_concat(n) FROM t);\nSIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = @all;",
+            "SELECT never_reached;",
+        ];
+        foreach (var (index, script) in scripts.Index())
+        {
+            await File.WriteAllTextAsync(Path.Combine(_directory, $"{index}.sql"), script);
+        }
+
+        var spec = new MariaDbSpec { Executable = executable, Migrations = SqlMigration.FromDirectory(_directory), LoadTimeZones = false };
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(
+            () => _services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
+
+        Assert.Contains("4.sql, line 3: ERROR 1644 (45000): 1,2,3,4,5", failure.Message, StringComparison.Ordinal);
     }
 
     private async Task CheckTransactionsAsync(string? executable)

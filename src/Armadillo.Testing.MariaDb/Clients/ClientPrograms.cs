@@ -39,6 +39,7 @@ internal sealed class ClientPrograms(ServerContext context)
                 command.WriteInput?.Invoke(input);
             }
 
+            command.WriteFiles?.Invoke(exchange);
             await File.WriteAllBytesAsync(output, [], cancellationToken).ConfigureAwait(false);
             string[] arguments =
             [
@@ -121,6 +122,9 @@ internal sealed record ClientCommand(string Program, IReadOnlyList<string> Argum
 {
     /// <summary>Writes its standard input. Default: nothing.</summary>
     public Action<Stream>? WriteInput { get; init; }
+
+    /// <summary>Writes files into the default working directory, whose path it gets. Default: none.</summary>
+    public Action<string>? WriteFiles { get; init; }
 
     /// <summary>Receives its standard output. Default: the result does.</summary>
     public Stream? Output { get; init; }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
@@ -44,6 +45,31 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
 
     private bool IsCommittedByTool { get; init; }
 
+    private ScriptEnding Ending => field ??= new ScriptEnding(content, IsCommittedByTool);
+
+    /// <summary>Returns the arguments of a client that runs migrations.</summary>
+    public static string[] GetClientArguments(ServerContext server) =>
+    [
+        "--batch", "--show-warnings", server.Product.IsMySql ? "--loose-commands" : "--abort-source-on-error", "--local-infile",
+        $"--database={server.Database}",
+    ];
+
+    /// <summary>Whether it needs no options and no other files, and leaves nothing in the client but its delimiter.</summary>
+    public bool CanShareClient()
+    {
+        if (source.IsAbridged || !Utf8.IsValid(content) || ScriptEncoding.NamesOtherEncoding(content))
+        {
+            return false;
+        }
+
+        // A dump turns on the client's sandbox in a comment.
+        var text = Encoding.Latin1.GetString(content);
+        return !text.Contains(@"\-", StringComparison.Ordinal) && !ClientFeature().IsMatch(SqlText.Mask(text)) && !NeedsServerToSplit();
+    }
+
+    /// <summary>Writes what the client reads.</summary>
+    public void WriteInput(Stream target) => source.Write(Encoding.Latin1.GetString(Ending.Input), target);
+
     public IReadOnlyList<IncludedFile> FindIncludes() => ScriptIncludes.Find(Encoding.UTF8.GetString(content), directory);
 
     public bool CreatesDatabaseAgain() =>
@@ -70,16 +96,11 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
             texts.ForEach(script => reach.ThrowIfOutside(script.Text, script.Name));
         }
 
-        var ending = new ScriptEnding(content, IsCommittedByTool);
-        var isOneBatch = NeedsServerToSplit();
-        string[] delimiter = isOneBatch ? [$"--delimiter=$${Guid.NewGuid().ToString("N")[..10]}"] : [];
-        string[] sources = server.Product.IsMySql ? ["--loose-commands"] : ["--abort-source-on-error"];
-        var command = new ClientCommand(
-            server.Product.Client,
-            ["--batch", "--show-warnings", .. sources, "--local-infile", .. delimiter, $"--database={server.Database}"])
+        string[] delimiter = NeedsServerToSplit() ? [$"--delimiter=$${Guid.NewGuid().ToString("N")[..10]}"] : [];
+        var command = new ClientCommand(server.Product.Client, [.. GetClientArguments(server), .. delimiter])
         {
             OptionsPath = server.MigrationOptionsPath,
-            WriteInput = input => source.Write(Encoding.Latin1.GetString(ending.Input), input),
+            WriteInput = WriteInput,
             WorkingDirectory = directory,
             Files = [.. includes.Select(file => file.Path)],
         };
@@ -87,8 +108,19 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
         var result = await (loadsData
             ? LocalInfile.RunAsync(server, command, cancellationToken)
             : new ClientPrograms(server).RunAsync(command, cancellationToken)).ConfigureAwait(false);
+        ThrowIfFailed(server, result, includes);
+        if (loadsData && FindDataLoss(scripts.Select(script => script.Content), result.Output) is { } loss)
+        {
+            throw new InvalidDataException($"{name}: the server has changed or dropped rows. {loss}. Check the file and its line ends, "
+                + "or accept that with LOAD DATA LOCAL INFILE '…' IGNORE INTO TABLE.");
+        }
+    }
+
+    /// <summary>Judges what the client has printed for this script.</summary>
+    public void ThrowIfFailed(ServerContext server, ClientResult result, IReadOnlyList<IncludedFile> includes)
+    {
         var invalidText = DescribeInvalidLines(includes, server.Instance.Directories.Root);
-        if (ending.ShowsOpenTransaction(result.Error))
+        if (Ending.ShowsOpenTransaction(result.Error))
         {
             throw new InvalidDataException($"{name} leaves a transaction open, so its changes would be rolled back. End it with COMMIT.");
         }
@@ -99,19 +131,13 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
                 : server.IsExisting && MissingGlobalPrivilege().IsMatch(result.Error) ? ExistingServerHint
                 : !server.IsSuperuser && MissingGlobalPrivilege().IsMatch(result.Error) ? "Set Superuser to allow this."
                 : null;
-            throw new InvalidDataException($"{DescribeError(result.Error, isOneBatch)} {hint}".TrimEnd());
+            throw new InvalidDataException($"{DescribeError(result.Error)} {hint}".TrimEnd());
         }
 
         // Dumps turn off the strict mode, in which this would be an error.
         if (ScriptEncoding.FindReplacement(result.Output) is { } warning)
         {
             throw new InvalidDataException($"{name}: the server replaced text. {warning}. {invalidText.Max()}".TrimEnd());
-        }
-
-        if (loadsData && FindDataLoss(scripts.Select(script => script.Content), result.Output) is { } loss)
-        {
-            throw new InvalidDataException($"{name}: the server has changed or dropped rows. {loss}. Check the file and its line ends, "
-                + "or accept that with LOAD DATA LOCAL INFILE '…' IGNORE INTO TABLE.");
         }
     }
 
@@ -151,7 +177,7 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
     }
 
     /// <summary>The client prints the statement before the error, and knows no name for its standard input.</summary>
-    private string DescribeError(string errors, bool isOneBatch)
+    private string DescribeError(string errors)
     {
         if (Error().Matches(errors) is not [var error, ..])
         {
@@ -159,9 +185,15 @@ internal sealed partial class MigrationScript(string name, byte[] content, Scrip
         }
 
         var file = error.Groups["file"] is { Success: true } included ? Path.GetFullPath(included.Value, directory) : name;
-        var line = isOneBatch ? "" : $", line {error.Groups["line"]}";
+        var line = NeedsServerToSplit() ? "" : $", line {error.Groups["line"]}";
         return $"{file}{line}: {error.Groups["code"]}: {errors[(error.Index + error.Length)..].ReplaceLineEndings(" ")}";
     }
+
+    [GeneratedRegex(
+        @"\\[^g]|\b(INFILE|SOURCE|EXIT(?!\s+HANDLER)|QUIT)\b"
+            + @"|(^|;)[ \t]*(charset|connect|nowarning|tee|pager|sandbox|system|query_attributes)\b",
+        RegexOptions.IgnoreCase | RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    private static partial Regex ClientFeature();
 
     [GeneratedRegex("^ERROR (1227|1419) ", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex MissingGlobalPrivilege();

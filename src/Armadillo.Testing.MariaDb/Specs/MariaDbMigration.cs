@@ -16,6 +16,22 @@ internal sealed class MariaDbMigration(SqlMigration migration)
     /// <summary>What runs of the file, if it comes from a folder.</summary>
     public FolderMigration? FolderMigration => migration.FolderMigration;
 
+    public bool IsFile => _path is not null;
+
+    /// <summary>Returns its script if that can run in a <see cref="SharedClient"/>.</summary>
+    public MigrationScript? FindShareableScript()
+    {
+        try
+        {
+            return ReadScript() is var script && script.CanShareClient() ? script : null;
+        }
+        catch (Exception e) when (e is InvalidDataException or IOException)
+        {
+            // It fails when its turn comes.
+            return null;
+        }
+    }
+
     public Task RunAsync(ServerContext server, CancellationToken cancellationToken)
     {
         if (server.IsExisting)

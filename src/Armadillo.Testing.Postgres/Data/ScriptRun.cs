@@ -15,6 +15,8 @@ internal static partial class ScriptRun
     private const string HistoryHint =
         " The migration tool creates this table for its history, but the tool itself does not run here. Create it in an earlier migration.";
 
+    public static IReadOnlyList<string> Options { get; } = ["-X", "-q", "-v", "ON_ERROR_STOP=1"];
+
     /// <exception cref="MigrationException">The script has failed, or has left a transaction open.</exception>
     public static async Task RunAsync(
         Migration migration, ClientPrograms programs, PostgresDatabase database, Instance server, CancellationToken cancellationToken)
@@ -26,26 +28,6 @@ internal static partial class ScriptRun
                 $"Migration '{migration}' leaves a transaction open at \\connect, so its changes would be rolled back. COMMIT before it.");
         }
 
-        if (await RunPsqlAsync(migration, script, programs, database, server, cancellationToken).ConfigureAwait(false) is not { } cause)
-        {
-            return;
-        }
-
-        var hint = script.HasOneTransaction && TransactionError().IsMatch(cause)
-            ? $" The file ran in a transaction. {migration.FolderMigration?.DescribeRunWithoutTransaction()}"
-            : FindHint(cause);
-        throw new MigrationException($"Migration '{migration}' failed: {cause}{hint}{NamedDatabases.FindHint(cause)}");
-    }
-
-    /// <returns>The error of psql; null after a success.</returns>
-    private static async Task<string?> RunPsqlAsync(
-        Migration migration,
-        PsqlScript script,
-        ClientPrograms programs,
-        PostgresDatabase database,
-        Instance server,
-        CancellationToken cancellationToken)
-    {
         var isCopy = migration.FilePath is null || !script.IsOriginal;
         var file = isCopy ? Path.Combine(server.Directories.Temporary, "migration.sql") : migration.FilePath!;
         try
@@ -58,24 +40,16 @@ internal static partial class ScriptRun
             // Scripts name files beside them, as in a container.
             var (exitCode, output) = await programs.RunAsync(
                 "psql",
-                (path, target) => ["-X", "-q", "-v", "ON_ERROR_STOP=1", .. script.GetArguments(path), "-d", target],
+                (path, target) => [.. Options, .. script.GetArguments(path), "-d", target],
                 database,
                 file,
                 writesFile: false,
                 cancellationToken,
                 workingDirectory: Path.GetDirectoryName(migration.FilePath) ?? AppContext.BaseDirectory).ConfigureAwait(false);
-            if (output.Contains(PsqlScript.OpenTransactionMark, StringComparison.Ordinal))
+            if (exitCode != 0 || output.Contains(PsqlScript.OpenTransactionMark, StringComparison.Ordinal))
             {
-                throw new MigrationException(
-                    $"Migration '{migration}' leaves a transaction open, so its changes would be rolled back. End it with COMMIT.");
+                throw Explain(migration, script, file, output);
             }
-
-            if (exitCode == 0)
-            {
-                return null;
-            }
-
-            return FindCause(isCopy ? output.Replace($"psql:{file}:", "line ", StringComparison.Ordinal) : output);
         }
         finally
         {
@@ -85,6 +59,27 @@ internal static partial class ScriptRun
                 File.Delete(file);
             }
         }
+    }
+
+    /// <summary>Creates the exception for a script that has failed.</summary>
+    /// <param name="migration">The migration.</param>
+    /// <param name="script">Its script.</param>
+    /// <param name="file">The file from which psql has read the script.</param>
+    /// <param name="output">What psql has printed.</param>
+    public static MigrationException Explain(Migration migration, PsqlScript script, string file, string output)
+    {
+        if (output.Contains(PsqlScript.OpenTransactionMark, StringComparison.Ordinal))
+        {
+            return new MigrationException(
+                $"Migration '{migration}' leaves a transaction open, so its changes would be rolled back. End it with COMMIT.");
+        }
+
+        var place = migration.FilePath is not null && script.IsOriginal ? $"{migration.FilePath}:" : "line ";
+        var cause = FindCause(output.Replace($"psql:{file}:", place, StringComparison.Ordinal));
+        var hint = script.HasOneTransaction && TransactionError().IsMatch(cause)
+            ? $" The file ran in a transaction. {migration.FolderMigration?.DescribeRunWithoutTransaction()}"
+            : FindHint(cause);
+        return new MigrationException($"Migration '{migration}' failed: {cause}{hint}{NamedDatabases.FindHint(cause)}");
     }
 
     /// <summary>Skips the notices before the error.</summary>

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Roles;
 using Npgsql;
@@ -71,8 +72,10 @@ internal static class TemplateDatabase
         }
 
         var ownership = new DumpOwnership(access, plan.InheritsRoles);
-        foreach (var migration in plan.Migrations)
+        foreach (var group in SessionSharing.Group(plan.Migrations, plan.Dumps))
         {
+            var migration = group[0];
+
             // A new one for each, so that its data source knows the types of earlier migrations.
             var database = new PostgresDatabase(names.Template, names.User, access.TestPassword, access.Port, null, plan.CreateDataSource)
             {
@@ -81,9 +84,18 @@ internal static class TemplateDatabase
             };
             try
             {
-                await (migration.Code is null
-                    ? RunScriptAsync(migration, database)
-                    : RunCodeAsync(migration, database, cancellationToken)).ConfigureAwait(false);
+                if (group.Count == 1)
+                {
+                    await (migration.Code is null
+                        ? RunScriptAsync(migration, database)
+                        : RunCodeAsync(migration, database, cancellationToken)).ConfigureAwait(false);
+                }
+                else if (await SharedSession.RunAsync(group, GetPrograms(), database, server, cancellationToken).ConfigureAwait(false)
+                    is { } failure)
+                {
+                    migration = failure.Migration;
+                    throw failure.Error;
+                }
             }
             catch (MigrationException e)
             {
@@ -98,12 +110,13 @@ internal static class TemplateDatabase
 
         await ownership.TransferAsync(cancellationToken).ConfigureAwait(false);
 
+        ClientPrograms GetPrograms() => new(plan.GetInstallation(), server) { Port = access.Port };
+
         Task RunScriptAsync(Migration migration, PostgresDatabase database)
         {
-            var programs = new ClientPrograms(plan.GetInstallation(), server) { Port = access.Port };
             return plan.Dumps.Contains(migration) ? ownership.LoadAsync(RunAsync, cancellationToken) : RunAsync();
 
-            Task RunAsync() => ScriptRun.RunAsync(migration, programs, database, server, cancellationToken);
+            Task RunAsync() => ScriptRun.RunAsync(migration, GetPrograms(), database, server, cancellationToken);
         }
     }
 

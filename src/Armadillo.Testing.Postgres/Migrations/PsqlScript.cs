@@ -67,8 +67,13 @@ internal sealed partial class PsqlScript
     /// <summary>Whether it reads files that the stored file does not name, because that is compressed or has placeholders.</summary>
     public bool HasHiddenIncludes => !IsOriginal && FindIncludes(Text).Except(FindIncludes(_original), StringComparer.Ordinal).Any();
 
+    /// <summary>Whether <see cref="Text"/> lacks the rows of a large file.</summary>
+    public bool IsAbridged => _file.IsAbridged;
+
     /// <summary>What stands for it in a cache key.</summary>
     public string Key => KeyPart.Hash([new KeyPart("", WriteAsUtf8), .. GetArguments("")]);
+
+    private string Ending => _commits ? Commit : OpenTransactionCheck;
 
     /// <summary>Writes a copy that runs in the directory of the original, where \ir would not look.</summary>
     public void WriteCopy(string path)
@@ -81,8 +86,11 @@ internal sealed partial class PsqlScript
     public string[] GetArguments(string path)
     {
         string[] begin = _beginsTransaction ? ["-c", "BEGIN"] : [];
-        return [.. begin, "-f", path, "-c", _commits ? Commit : OpenTransactionCheck];
+        return [.. begin, "-f", path, "-c", Ending];
     }
+
+    /// <summary>Returns what <see cref="GetArguments"/> does, as lines of another script.</summary>
+    public string GetCommands(string name) => $"{(_beginsTransaction ? "BEGIN;" : "")}\n\\i {name}\n{Ending};\n";
 
     private static IEnumerable<string> FindIncludes(string text) => Include().Matches(text).Select(match => match.Value);
 

@@ -44,6 +44,49 @@ public sealed class MigrationFolderTests : ServerTestBase
     }
 
     [Fact]
+    public async Task Files_that_share_a_client_behave_as_in_sessions_of_their_own_and_an_error_names_its_file()
+    {
+        string[] scripts =
+        [
+            "CREATE TABLE t AS SELECT pg_backend_pid() AS pid, 'a' AS n; CREATE TEMP TABLE t (); SET search_path = pg_temp -- no semicolon",
+            "INSERT INTO t VALUES (pg_backend_pid(), 'b'); BEGIN; SET ROLE pg_monitor",
+            "INSERT INTO t VALUES (pg_backend_pid(), 'c'); SET ROLE pg_monitor",
+            "SET shop.tenant = 'leak'; ALTER ROLE CURRENT_USER SET work_mem = '5MB'",
+            "INSERT INTO t VALUES (0, coalesce(current_setting('shop.tenant', true), current_setting('work_mem')))",
+            "SELECT 1;\nSELECT (string_agg(n, '') || count(DISTINCT pid))::int FROM t;",
+            "SELECT never_reached;",
+        ];
+        List<SqlMigration> migrations = [];
+        foreach (var (index, script) in scripts.Index())
+        {
+            migrations.Add(SqlMigration.FromFile(await WriteFileAsync($"db/{index}.sql", script)));
+        }
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync([.. migrations]));
+
+        var expected = $"{Path.Combine(Folder, "5.sql")}:2: ERROR:  invalid input syntax for type integer: \"abc5MB2\"";
+        Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("UPDATE t SET n = 1; SELECT set_config('search_path', '', false)", "5")]
+    [InlineData("\\set a 1", "2 1 2")]
+    [InlineData("LOAD 'auto_explain'", "2 1 2")]
+    [InlineData("CREATE EXTENSION citext", "2 1 2")]
+    [InlineData("DO $$ BEGIN EXECUTE format('alter database %I SET work_mem = 99', current_database()); END $$", "2 1 2")]
+    [InlineData("CREATE FUNCTION f() RETURNS text RETURN set_config('shop.tenant', '1', false)", "2 1 1 1")]
+    [InlineData("\\i other.sql", "2 1 1 1")]
+    [NeedsNoServer]
+    public void No_session_is_shared_after_what_DISCARD_ALL_does_not_undo(string sql, string expected)
+    {
+        string[] scripts = ["SELECT 1", "SELECT 2", sql, "SELECT 3", "SELECT 4"];
+
+        var groups = SessionSharing.Group(scripts.Select(script => Migration.Of(SqlMigration.FromSql(script))), loners: []);
+
+        Assert.Equal(expected, string.Join(' ', groups.Select(group => group.Count)));
+    }
+
+    [Fact]
     public async Task A_script_that_leaves_changes_uncommitted_fails_the_start()
     {
         var reader = SqlMigration.FromFile(await WriteFileAsync("read.sql", "\\set AUTOCOMMIT off\nCREATE TABLE a (); COMMIT; TABLE a;"));

@@ -62,6 +62,7 @@ public sealed class AdvancingSequenceTests
             ["SELECT nextval(numbers)", Insert],
             "ALTER SEQUENCE numbers RESTART",
             "TRUNCATE plants",
+            "INSERT INTO plants (name) VALUES ('last'); ALTER TABLE plants ADD height int",
             "INSERT INTO plants (id) VALUES (2147483647)");
         await CheckSweepAsync(tests);
     }
@@ -100,7 +101,7 @@ public sealed class AdvancingSequenceTests
     {
         var last = new long[draws.Length];
         Assert.DoesNotContain("slow reset", await DrawAsync(), StringComparison.Ordinal);
-        Assert.Contains("slow reset", await DrawAsync(then: "CREATE TABLE other (id int)"), StringComparison.Ordinal);
+        Assert.Contains("slow reset", await DrawAsync(then: "CREATE VIEW other AS SELECT 1 AS id"), StringComparison.Ordinal);
         await DrawAsync();
         foreach (var move in moves)
         {

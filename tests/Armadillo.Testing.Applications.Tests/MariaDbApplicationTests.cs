@@ -30,7 +30,7 @@ public sealed class MariaDbApplicationTests
         Assert.Equal("1", await RunAsync(system, "INSERT INTO late VALUES () RETURNING id"));
         Assert.Equal("1,2", await RunAsync(system, "INSERT INTO qrtz_triggers VALUES (); SELECT group_concat(id) FROM qrtz_triggers"));
 
-        await RunAsync(system, "DROP TABLE log");
+        await RunAsync(system, "DROP TABLE log; CREATE PROCEDURE nothing() DO 0");
         await system.ResetAsync();
         await RunAsync(system, Create);
         await system.ResetAsync();

@@ -79,7 +79,8 @@ public sealed class RowUndoTests(ForeignServer foreign, ITestOutputHelper log)
         Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync(MassInsert)));
         Assert.DoesNotContain("RestoreRowOrder", await FailAsync(), StringComparison.Ordinal);
 
-        Assert.Contains("slow reset", await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE codes")), StringComparison.Ordinal);
+        const string CreateView = "CREATE VIEW added AS SELECT 1 AS id";
+        Assert.Contains("slow reset", await tests.RunAsync(() => tests.Fixture.RunAsync(CreateView)), StringComparison.Ordinal);
         Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync("DELETE FROM items WHERE id = 7")));
         await FailAsync();
         var notes = tests.Fixture.Topology.Events.Events.Select(e => e.Describe());

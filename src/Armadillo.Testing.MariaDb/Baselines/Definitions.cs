@@ -22,6 +22,9 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
     /// <summary>The part that <see cref="ReadMySqlStateAsync"/> has read.</summary>
     private HashSet<(string Name, string Text)> MySqlState { get; init; } = [];
 
+    /// <summary>The <c>CREATE TABLE</c> statements, without the counters.</summary>
+    public IReadOnlyDictionary<TableName, string> Tables { get; private init; } = new Dictionary<TableName, string>();
+
     public bool HasEvents => _definitions.Any(definition => definition.Name.StartsWith("event ", StringComparison.Ordinal));
 
     public static async Task<Definitions> ReadAsync(SqlSession session, CancellationToken cancellationToken)
@@ -52,14 +55,19 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
             WHERE {session.Covers("table_schema")} AND table_type NOT IN ('VIEW', 'TEMPORARY')
             """,
             cancellationToken).ConfigureAwait(false);
+        var created = new Dictionary<TableName, string>();
         foreach (var names in tables.Select(row => new TableName(row[0], row[1])).Chunk(500))
         {
             var queries = string.Concat(names.Select(name => $"SHOW CREATE TABLE {name.Quoted};"));
             var statements = await session.QueryAsync(queries, cancellationToken).ConfigureAwait(false);
-            definitions.UnionWith(names.Zip(statements, (name, row) => ($"table {name}", AutoIncrement().Replace(row[1], ""))));
+            foreach (var (name, row) in names.Zip(statements))
+            {
+                created[name] = AutoIncrement().Replace(row[1], "");
+            }
         }
 
-        return new Definitions(definitions) { MySqlState = [.. state.Select(ToDefinition)] };
+        definitions.UnionWith(created.Select(table => ($"table {table.Key}", table.Value)));
+        return new Definitions(definitions) { MySqlState = [.. state.Select(ToDefinition)], Tables = created };
     }
 
     /// <summary>
@@ -86,6 +94,10 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
         var areTables = added.TrueForAll(name => name.Split(' ')[0] is "table" or "view");
         return areTables && _definitions.IsSupersetOf(baseline._definitions) ? added : [];
     }
+
+    public bool DiffersOnlyInTables(Definitions baseline) => _definitions.Except(baseline._definitions)
+        .Concat(baseline._definitions.Except(_definitions))
+        .All(definition => definition.Name.StartsWith("table ", StringComparison.Ordinal));
 
     public bool HasNewTables(Definitions baseline) => _definitions
         .ExceptBy(baseline._definitions.Select(definition => definition.Name), definition => definition.Name)

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
 /// Resets a server. Its counters say how much must be compared: after row statements only the written tables, after schema statements or
-/// any doubt all definitions and tables. Only rows and counters are put back; any other difference, and any other statement, restores
+/// any doubt all definitions and tables. Tables, rows and counters are put back; any other difference, and any other statement, restores
 /// the data directory.
 /// </summary>
 internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(all)

@@ -5,8 +5,8 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
 /// Resets a MySQL server. It does not count the writes to each table reliably, so all tables are compared after each test, and after schema
-/// statements all definitions. Only rows and counters are put back; any other difference, and any statement of an unknown kind, restores
-/// the data directory.
+/// statements all definitions. Tables, rows and counters are put back; any other difference, and any statement of an unknown kind,
+/// restores the data directory.
 /// </summary>
 internal sealed class MySqlBaseline(SqlBaselines all) : WholeServerBaseline(all)
 {

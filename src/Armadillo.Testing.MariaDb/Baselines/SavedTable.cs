@@ -27,6 +27,9 @@ internal sealed class SavedTable(Table table, IReadOnlyCollection<Row> rows, boo
     /// <summary>Null unless it is a sequence that counts in single steps, and continues after a reset.</summary>
     public AdvancingSequence? Advancing { get; private init; }
 
+    /// <summary>Whether the reset can write all its rows again.</summary>
+    public bool CanBeFilled => hasValues && whyNotWritable is null;
+
     /// <summary>Whether a reset has left its rows in another order than that of the baseline.</summary>
     public bool IsReordered { get; set; }
 

@@ -36,7 +36,13 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     private List<string> _claimedUsers = [];
 
     /// <summary>The position at which the server last equalled the baseline; null when unknown.</summary>
-    private string? _position;
+    private WritePosition? _position;
+
+    /// <summary>
+    /// The versions of a cluster's plan at which the last two resets found all definitions unchanged. A coordinator learns of a new plan
+    /// with a delay, so one comparison is no proof.
+    /// </summary>
+    private (string? BeforeLast, string? Last) _checkedPlans;
 
     public override bool CanRepeatFastPath => true;
 
@@ -44,6 +50,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     {
         await _coordinators.UpdateAsync(cancellationToken).ConfigureAwait(false);
         _position = await WritePosition.ReadAsync(arango, server, cancellationToken).ConfigureAwait(false);
+        _checkedPlans = default;
         _databases.Clear();
         foreach (var database in await DatabaseClient.ListAsync(server, cancellationToken).ConfigureAwait(false))
         {
@@ -170,7 +177,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     }
 
     /// <returns>The last pass, which has changed no definition.</returns>
-    private async Task<ResetPass> UndoChangesAsync(string? position, CancellationToken cancellationToken)
+    private async Task<ResetPass> UndoChangesAsync(WritePosition? position, CancellationToken cancellationToken)
     {
         _position = null;
 
@@ -178,12 +185,23 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         await _coordinators.UpdateAsync(cancellationToken).ConfigureAwait(false);
         for (var number = 1; ; number++)
         {
-            var pass = new ResetPass(arango.Exclusions, HasApplication) { IsFirst = number == 1, IsOfTests = IsOfTests };
+            var pass = new ResetPass(arango.Exclusions, HasApplication)
+            {
+                IsFirst = number == 1,
+                IsOfTests = IsOfTests,
+                IsPlanUnchanged = position?.PlanVersion is { } version && _checkedPlans == (version, version),
+            };
             await RestoreDatabasesAsync(pass, cancellationToken).ConfigureAwait(false);
             await RestoreUsersAsync(pass, cancellationToken).ConfigureAwait(false);
             if (!pass.ChangedObjects.IsEmpty)
             {
                 await _coordinators.UpdateAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            if (pass.IsFirst)
+            {
+                var areUnchanged = pass.ChangedObjects.IsEmpty && pass.KeptObjects.IsEmpty;
+                _checkedPlans = areUnchanged ? (_checkedPlans.Last, position?.PlanVersion) : default;
             }
 
             NoteKept(pass.KeptObjects);

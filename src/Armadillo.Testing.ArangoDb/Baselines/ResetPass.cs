@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Data;
 using Armadillo.Testing.ArangoDb.Search;
 using Armadillo.Testing.Kits;
 
@@ -21,6 +22,9 @@ internal sealed class ResetPass(ResetExclusions exclusions, bool keepsNewObjects
 
     /// <summary>Whether no earlier pass of this reset has written anything.</summary>
     public bool IsFirst { get; init; }
+
+    /// <summary>Whether the plan of a cluster proves that the properties and indexes of collections are those of the baseline.</summary>
+    public bool IsPlanUnchanged { get; init; }
 
     /// <summary>Whether it has not read a large collection again after an earlier pass, so that the next reset must.</summary>
     public bool HasSkippedCheck { get; set; }
@@ -67,6 +71,14 @@ internal sealed class ResetPass(ResetExclusions exclusions, bool keepsNewObjects
         {
             throw new IrreversibleChangeException($"the server refused to reset {description}: {refusal}");
         }
+    }
+
+    /// <summary>Removes all documents of a collection. A compaction afterwards would only slow down the next test.</summary>
+    public Task TruncateAsync(DatabaseClient database, string collection, CancellationToken cancellationToken)
+    {
+        ChangedCollections.Enqueue(database.Qualify(collection));
+        var path = $"{DatabaseClient.GetPath("collection", collection)}/truncate?compact=false";
+        return database.SendAsync(HttpMethod.Put, path, null, cancellationToken);
     }
 
     /// <summary>Returns a copy of an object with only some attributes.</summary>

@@ -25,6 +25,12 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
     /// <summary>Whether its shards follow those of another collection, which must exist first.</summary>
     public bool HasPrototype => IsDistributedLikeAnother(_properties);
 
+    public bool IsEmpty => _documents.IsEmpty;
+
+    /// <summary>The leader of a shard counts autoincrement keys, and the reset needs the current inverted indexes for its wait.</summary>
+    private bool IsDescribedByPlan =>
+        $"{_properties["keyOptions"]?["type"]}" != "autoincrement" && !_indexes.Exists(index => $"{index["type"]}" == "inverted");
+
     private string Description => ResetPass.DescribeCollection(database.Name, name);
 
     private string PropertiesPath => $"{DatabaseClient.GetPath("collection", name)}/properties";
@@ -79,8 +85,17 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
         }
     }
 
-    public async Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken)
+    /// <param name="pass">The current pass.</param>
+    /// <param name="count">The result of <see cref="StoredDocuments.CountAsync"/> for it; null if there is none.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task RestoreAsync(ResetPass pass, int? count, CancellationToken cancellationToken)
     {
+        if (pass.IsPlanUnchanged && IsDescribedByPlan)
+        {
+            await _documents.RestoreAsync(pass, count, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
         // A new schema or index may reject the documents of the baseline, and an index of the baseline those of the test.
         await RestorePropertiesAsync(pass, cancellationToken).ConfigureAwait(false);
         var indexes = await ReadIndexesAsync(cancellationToken).ConfigureAwait(false);
@@ -98,7 +113,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
             await database.DeleteAsync(DatabaseClient.GetPath("index", name, id), cancellationToken).ConfigureAwait(false);
         }
 
-        await _documents.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+        await _documents.RestoreAsync(pass, count, cancellationToken).ConfigureAwait(false);
         foreach (var index in _indexes.Where(stored => !indexes.Values.Any(current => JsonNode.DeepEquals(stored, current))))
         {
             pass.ChangedObjects.Enqueue($"index {index["name"]} of {Description}");

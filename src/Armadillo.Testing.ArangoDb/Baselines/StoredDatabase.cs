@@ -103,8 +103,12 @@ internal sealed class StoredDatabase(DatabaseClient database, KeyCounters keys)
             await collection.CreateAsync(pass, cancellationToken).ConfigureAwait(false);
         }
 
-        await ResetPass.ForEachAsync(_collections, (collection, token) => collection.RestoreAsync(pass, token), cancellationToken)
-            .ConfigureAwait(false);
+        var empty = _collections.Where(stored => stored.IsEmpty).Select(stored => stored.Name);
+        var counts = await StoredDocuments.CountAsync(database, empty, cancellationToken).ConfigureAwait(false);
+        await ResetPass.ForEachAsync(
+            _collections,
+            (stored, token) => stored.RestoreAsync(pass, counts.TryGetValue(stored.Name, out var count) ? count : null, token),
+            cancellationToken).ConfigureAwait(false);
         await _views.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
         foreach (var graph in missingGraphs)
         {
@@ -185,8 +189,7 @@ internal sealed class StoredDatabase(DatabaseClient database, KeyCounters keys)
 
         if ((long)(await database.GetAsync($"{path}/count", cancellationToken).ConfigureAwait(false))["count"]! > 0)
         {
-            pass.ChangedCollections.Enqueue(database.Qualify(name));
-            await database.SendAsync(HttpMethod.Put, $"{path}/truncate", null, cancellationToken).ConfigureAwait(false);
+            await pass.TruncateAsync(database, name, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -12,6 +12,12 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
     /// <summary>The server reads all documents for a checksum, so a collection with this many is watched by its stamp.</summary>
     private const int LargeCount = 1000;
 
+    /// <summary>A truncation locks the whole collection, so fewer documents are removed by their keys.</summary>
+    private const int TruncatedCount = 100;
+
+    /// <summary>A cluster limits the shards of one query.</summary>
+    private const int CollectionsPerQuery = 50;
+
     private readonly Dictionary<string, JsonObject> _documents = [];
 
     /// <summary>The revision of each document that is known to have the content of the baseline.</summary>
@@ -27,6 +33,27 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
     private CollectionStamp? _restoredStamp;
 
     public bool IsEmpty => _documents.Count == 0;
+
+    /// <summary>Counts the first documents of collections that are empty at the baseline, with one request for many of them.</summary>
+    public static async Task<Dictionary<string, int>> CountAsync(
+        DatabaseClient database, IEnumerable<string> collections, CancellationToken cancellationToken)
+    {
+        var counts = new List<KeyValuePair<string, int>>();
+        foreach (var some in collections.Chunk(CollectionsPerQuery))
+        {
+            try
+            {
+                var found = await database.CountUpToAsync(TruncatedCount, some, cancellationToken).ConfigureAwait(false);
+                counts.AddRange(some.Zip(found, KeyValuePair.Create));
+            }
+            catch (ArangoRequestException e) when (e.Response is not null)
+            {
+                // The checksum of each will do.
+            }
+        }
+
+        return counts.ToDictionary();
+    }
 
     public async Task CaptureAsync(CancellationToken cancellationToken)
     {
@@ -45,8 +72,15 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
         _documents.Count >= LargeCount && _stamp == await database.GetStampAsync(collection, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Writes only the documents that differ, so that readers never miss the others.</summary>
-    public Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken) =>
-        _documents.Count < LargeCount ? RestoreSmallAsync(pass, cancellationToken) : RestoreLargeAsync(pass, cancellationToken);
+    /// <param name="pass">The current pass.</param>
+    /// <param name="count">The result of <see cref="CountAsync"/> for this collection; null if there is none.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public Task RestoreAsync(ResetPass pass, int? count, CancellationToken cancellationToken) => count switch
+    {
+        0 => Task.CompletedTask,
+        >= TruncatedCount => pass.TruncateAsync(database, collection, cancellationToken),
+        _ => _documents.Count < LargeCount ? RestoreSmallAsync(pass, cancellationToken) : RestoreLargeAsync(pass, cancellationToken),
+    };
 
     private async Task RestoreSmallAsync(ResetPass pass, CancellationToken cancellationToken)
     {

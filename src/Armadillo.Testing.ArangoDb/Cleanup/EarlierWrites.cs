@@ -15,7 +15,7 @@ internal sealed class EarlierWrites(ArangoTopology arango)
     private static readonly ConditionalWeakTable<ArangoTopology, EarlierWrites> _byTopology = [];
 
     private HashSet<(string Name, string State)>? _first;
-    private string? _position;
+    private WritePosition? _position;
     private string? _written;
     private bool _hasEnded = arango.Spec.ResetData || arango.IsDeployment;
 

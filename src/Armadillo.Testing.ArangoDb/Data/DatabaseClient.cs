@@ -86,6 +86,19 @@ internal sealed class DatabaseClient(ArangoServer server, string name)
         return rows.ToDictionary(row => $"{row![0]}", row => $"{row![1]}");
     }
 
+    /// <summary>Counts the documents of each collection up to a limit. A stored count may be wrong after a crash.</summary>
+    public async Task<List<int>> CountUpToAsync(int limit, IReadOnlyList<string> collections, CancellationToken cancellationToken)
+    {
+        var counts = collections.Select((_, index) => $"LENGTH(FOR d IN @@c{index} LIMIT @limit RETURN 1)");
+        var parameters = new JsonObject(collections.Select((collection, index) => KeyValuePair.Create($"@c{index}", (JsonNode?)collection)))
+        {
+            ["limit"] = limit,
+        };
+        var rows = await server.GetDirectRequests(name).QueryAsync($"RETURN [{string.Join(", ", counts)}]", parameters, cancellationToken)
+            .ConfigureAwait(false);
+        return [.. rows[0]!.AsArray().Select(count => (int)count!)];
+    }
+
     private Task<JsonArray> QueryAsync(string query, string collection, CancellationToken cancellationToken) =>
         server.GetDirectRequests(name).QueryAsync(query, new JsonObject { ["@c"] = collection }, cancellationToken);
 }

@@ -7,14 +7,17 @@ namespace Armadillo.Testing.ArangoDb.Data;
 /// The tick is documented from 3.11 to 4.0. It is RocksDB's sequence number, and so covers all databases:
 /// <c>RocksDBWalAccess::lastTick</c>.
 /// </remarks>
-internal static class WritePosition
+/// <param name="Ticks">The positions in the write-ahead logs.</param>
+/// <param name="PlanVersion">The version of a cluster's plan, which has all definitions; null for a single server.</param>
+internal sealed record WritePosition(string Ticks, string? PlanVersion)
 {
     /// <summary>
-    /// Returns the positions in the write-ahead logs, and the version of a cluster's plan. Equal results prove that nothing was stored in
-    /// between. Different ones prove nothing, because a real server also stores its statistics.
+    /// Returns the current position. Equal results prove that nothing was stored in between. Different ones prove nothing, because a real
+    /// server also stores its statistics.
     /// </summary>
     /// <returns>Null when a server does not report its position.</returns>
-    public static async Task<string?> ReadAsync(ArangoTopology topology, ArangoServer entryPoint, CancellationToken cancellationToken)
+    public static async Task<WritePosition?> ReadAsync(
+        ArangoTopology topology, ArangoServer entryPoint, CancellationToken cancellationToken)
     {
         // Others move it at any time, and a user cannot reach the agency.
         if (topology.IsDeployment)
@@ -24,13 +27,13 @@ internal static class WritePosition
 
         if (topology is not ArangoCluster cluster)
         {
-            return await ReadTickAsync(entryPoint, cancellationToken).ConfigureAwait(false);
+            return await ReadTickAsync(entryPoint, cancellationToken).ConfigureAwait(false) is { } tick ? new(tick, null) : null;
         }
 
         var version = await cluster.Agency.ReadAsync(AgencyPath.Plan / "Version", cancellationToken).ConfigureAwait(false);
         var servers = cluster.DbServers.Where(server => server.State == InstanceState.Running);
         var ticks = await Task.WhenAll(servers.Select(server => ReadTickAsync(server, cancellationToken))).ConfigureAwait(false);
-        return ticks.Contains(null) ? null : $"plan {version}, {string.Join(", ", ticks)}";
+        return ticks.Contains(null) ? null : new(string.Join(", ", ticks), version?.ToString());
     }
 
     private static async Task<string?> ReadTickAsync(ArangoServer server, CancellationToken cancellationToken)

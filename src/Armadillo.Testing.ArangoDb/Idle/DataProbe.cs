@@ -71,7 +71,7 @@ internal sealed class DataProbe(ArangoTopology arango) : ActivityProbe
         return collections;
     }
 
-    private sealed record ServerView(string? Position, Dictionary<string, CollectionView> Collections);
+    private sealed record ServerView(WritePosition? Position, Dictionary<string, CollectionView> Collections);
 
     private sealed record CollectionView(string Checksum, WrittenKeys Keys);
 }

@@ -26,6 +26,11 @@ internal static class LargeCatalog
             Fast("truncate", "PUT /_api/collection/books/truncate"),
             Fast("replace the collection", "DELETE /_api/collection/books", Create, Fill, """PATCH /_api/document/books/1 {"n":0}"""),
         }.SelectMany(change => new[] { Fast("write elsewhere", "POST /_api/document/loans {}"), change }),
+
+        // After two resets without a changed definition, a cluster's reset relies on the version of the plan.
+        Fast("write elsewhere", "POST /_api/document/loans {}"),
+        Fast("fill an empty collection", """POST /_api/cursor {"query":"FOR n IN 1..150 INSERT {} INTO loans"}"""),
+        Fast("configure an empty collection", """PUT /_api/collection/loans/properties {"waitForSync":true}"""),
     ];
 
     private static StateChange<ArangoTopology> Fast(string name, params string[] requests) =>

@@ -96,7 +96,7 @@ public sealed class ResetTests
     [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
     [Slow]
-    public async Task A_test_that_changes_nothing_costs_no_request_about_a_collection()
+    public async Task A_test_that_changes_nothing_costs_no_request_about_a_collection_and_a_filled_one_is_truncated()
     {
         await using var tests = new TestSeries<Unverified>(() => new());
         var fixture = tests.Fixture;
@@ -108,6 +108,15 @@ public sealed class ResetTests
         var after = await ListRequestsAsync();
         Assert.Equal(before.Count(IsAboutCollection), after.Count(IsAboutCollection));
         Assert.InRange(after.Count - before.Count, 2, 21);
+
+        const string Fill = """POST /_db/shop/_api/cursor {"query":"FOR n IN 1..150 INSERT {} INTO locks"}""";
+        await tests.RunAsync(() => Shop.SendAsync(fixture.Running, Fill));
+
+        var requests = await ListRequestsAsync();
+        Assert.Single(requests, path => path.Contains("/locks/truncate", StringComparison.Ordinal));
+        Assert.Equal(after.Count(IsChecksumOfLocks), requests.Count(IsChecksumOfLocks));
+
+        static bool IsChecksumOfLocks(string path) => path.Contains("/locks/checksum", StringComparison.Ordinal);
 
         static bool IsAboutCollection(string path) => path.Contains("_api/collection", StringComparison.Ordinal);
 

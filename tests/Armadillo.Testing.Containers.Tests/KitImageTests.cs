@@ -152,9 +152,11 @@ public sealed class KitImageTests : ContainerTest
             chmod +x root/opt/guard/chown
             """;
         await DebianImage.CreateAsync(Image, Programs, "/usr/share/mysql /usr/lib/mysql/plugin", "/opt/guard", GuardInstallation);
-        var migration = SqlMigration.FromSql("CREATE TABLE t (id int); INSERT INTO t VALUES (42)");
+        var folder = Directory.CreateDirectory(Path.Combine(Root, "migrations")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(folder, "1.sql"), "CREATE TABLE t (id int)");
+        await File.WriteAllTextAsync(Path.Combine(folder, "2.sql"), "INSERT INTO t VALUES (42)");
 
-        await UseAsync<TestMariaDb>(new MariaDbSpec { Image = Image, Migrations = [migration] }, engine, async database =>
+        await UseAsync<TestMariaDb>(new MariaDbSpec { Image = Image, Migrations = SqlMigration.FromDirectory(folder) }, engine, async database =>
         {
             await using var connection = new MySqlConnection(database.ConnectionString);
             await connection.OpenAsync();

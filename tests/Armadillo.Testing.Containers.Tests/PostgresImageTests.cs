@@ -235,9 +235,10 @@ public sealed class PostgresImageTests : ContainerTest
             return;
         }
 
+        SqlMigration[] broken = [SqlMigration.FromSql("SELECT 1"), SqlMigration.FromSql("SELECT 1;\nCREATE TABEL t ()")];
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() =>
             services.GetRequiredService<IPostgresStarter>().StartAsync(
-                spec with { Adjust = static topology => topology, Migrations = [SqlMigration.FromSql("SELECT 1;\nCREATE TABEL t ()")] }));
+                spec with { Adjust = static topology => topology, Migrations = broken }));
         Assert.Contains("Migration 'SQL' failed: line 2: ERROR", failure.Message, StringComparison.Ordinal);
     }
 

@@ -112,7 +112,7 @@ public sealed class FailureHintTests(FailureHintTests.Restricted restricted, Fai
         await using var kept = new MySqlConnection($"{tests.Fixture.ConnectionString};Pooling=false");
         await using var query = new MySqlCommand("SELECT 1", kept);
         await kept.OpenAsync();
-        await tests.RunAsync(() => tests.Fixture.RunAsync(Orders));
+        await tests.RunAsync(() => tests.Fixture.RunAsync("CREATE VIEW orders AS SELECT 1 AS id"));
 
         AssertHint("after test 1 has restarted .*orders was created", await tests.RunFailingAsync(query.ExecuteScalarAsync));
         await tests.RunAsync(() => tests.Fixture.RunAsync(query.CommandText));

@@ -114,6 +114,15 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         Fast("delete with cascades", "DELETE FROM customers"),
         Fast("roll back an insert", "BEGIN; INSERT INTO orders (customer) VALUES (NULL); ROLLBACK"),
         Fast("insert a duplicate", "INSERT IGNORE INTO customers (name) VALUES ('Zoë')"),
+        Fast("insert a duplicate again", "INSERT IGNORE INTO customers (name) VALUES ('Zoë')"),
+        Fast(
+            "hide a write from both counters beside a duplicate",
+            """
+            SET GLOBAL userstat = 0; UPDATE performance_schema.setup_consumers SET enabled = 'NO' WHERE name = 'global_instrumentation';
+            INSERT INTO other.notes VALUES ({n});
+            SET GLOBAL userstat = 1; UPDATE performance_schema.setup_consumers SET enabled = 'YES' WHERE name = 'global_instrumentation';
+            INSERT IGNORE INTO customers (name) VALUES ('Zoë')
+            """),
         Fast("delete every type", "DELETE FROM `odd ``name.`"),
         Fast("fire triggers", "DELETE FROM accounts; INSERT INTO accounts VALUES ({n}, 1)"),
         Fast("use a default from a sequence", "INSERT INTO audit (what) VALUES ('{n}')"),

@@ -13,6 +13,9 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
     /// <summary>Whether the mark may have counted changes that the baseline does not have.</summary>
     private bool _mustCompareAll;
 
+    /// <summary>The attempts before the last reset that has met an unattributed write. Other resets do not pay for reading them.</summary>
+    private WriteAttempts? _attempts;
+
     public override async Task<IReadOnlyCollection<string>?> FindWrittenTablesAsync(CancellationToken cancellationToken)
     {
         if (WasRestarted)
@@ -38,6 +41,7 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
     protected override Task MarkAsync(CancellationToken cancellationToken)
     {
         _mustCompareAll = true;
+        _attempts = null;
         return base.MarkAsync(cancellationToken);
     }
 
@@ -80,8 +84,17 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
         }
 
         var written = activity.GetWrittenTablesSince(Mark);
-        var sequences = Databases.Rows.Sequences.ToHashSet();
-        var candidates = hasSchemaStatements || _mustCompareAll || activity.HasUnattributedWritesSince(Mark, sequences)
+        var attempts = _attempts;
+        var comparesAll = hasSchemaStatements || _mustCompareAll;
+        if (activity.HasUnattributedWritesSince(Mark, Databases.Rows.Sequences.ToHashSet()))
+        {
+            attempts = await WriteAttempts.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+            var attempted = _attempts is null ? null : attempts?.FindTablesSince(_attempts);
+            comparesAll |= attempted is null;
+            written = written.Union(attempted ?? []);
+        }
+
+        var candidates = comparesAll
             ? [.. Databases.Rows.Tables]
             : await Retry.RunAsync(() => Databases.Rows.FindCandidatesAsync(session, written, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
@@ -96,6 +109,7 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
             // Whatever was written since it was read, by an application or by the reset, is compared again after the next test.
             Mark = activity;
             _mustCompareAll = false;
+            _attempts = attempts;
         }
 
         return reason;

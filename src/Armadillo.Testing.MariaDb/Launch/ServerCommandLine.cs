@@ -55,6 +55,19 @@ internal static partial class ServerCommandLine
         "--userstat=1", "--plugin-load-add=metadata_lock_info",
     ];
 
+    /// <summary>For the reset: the tables of failed writes. With all its parts, the performance schema takes 140 MB.</summary>
+    private static readonly string[] _mariaDbCounterOptions =
+    [
+        "--loose-performance-schema", "--loose-performance-schema-instrument=%=OFF",
+        "--loose-performance-schema-instrument=wait/io/table/%=COUNTED", "--loose-performance-schema-max-statement-stack=1",
+        .. new[]
+        {
+            "accounts-size", "hosts-size", "users-size", "digests-size", "max-statement-classes", "max-memory-classes",
+            "events-waits-history-long-size", "events-stages-history-long-size", "events-transactions-history-long-size",
+            "events-statements-history-long-size", "events-statements-history-size",
+        }.Select(part => $"--loose-performance-schema-{part}=0"),
+    ];
+
     private static readonly string[] _mySqlOptions =
     [
         // The X Protocol would listen on a fixed port and socket.
@@ -83,6 +96,7 @@ internal static partial class ServerCommandLine
             "-c", first + MariaDbScript, directories.Data, usersPath, installer,
             string.Join(' ', options.Arguments.Where(IsFixedAtInstallation)),
             executable, .. _commonOptions, .. _mariaDbOptions,
+            .. options.Arguments.Any(PerformanceSchemaOption().IsMatch) ? [] : _mariaDbCounterOptions,
         ];
     }
 
@@ -111,6 +125,9 @@ internal static partial class ServerCommandLine
 
     [GeneratedRegex(@"^--(innodb.page.size|lower.case.table.names)=\w+$", RegexOptions.ExplicitCapture)]
     private static partial Regex InstallationOption();
+
+    [GeneratedRegex("performance.schema", RegexOptions.IgnoreCase)]
+    private static partial Regex PerformanceSchemaOption();
 
     [GeneratedRegex(@" Ver 11\.[34]\.\S*-MariaDB")]
     private static partial Regex VersionWithOldCollation();

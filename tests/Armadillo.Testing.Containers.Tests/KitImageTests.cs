@@ -155,8 +155,9 @@ public sealed class KitImageTests : ContainerTest
         var folder = Directory.CreateDirectory(Path.Combine(Root, "migrations")).FullName;
         await File.WriteAllTextAsync(Path.Combine(folder, "1.sql"), "CREATE TABLE t (id int)");
         await File.WriteAllTextAsync(Path.Combine(folder, "2.sql"), "INSERT INTO t VALUES (42)");
+        var spec = new MariaDbSpec { Image = Image, Migrations = SqlMigration.FromDirectory(folder) };
 
-        await UseAsync<TestMariaDb>(new MariaDbSpec { Image = Image, Migrations = SqlMigration.FromDirectory(folder) }, engine, async database =>
+        await UseAsync<TestMariaDb>(spec, engine, async database =>
         {
             await using var connection = new MySqlConnection(database.ConnectionString);
             await connection.OpenAsync();

@@ -7,7 +7,7 @@ using Armadillo.Testing.MariaDb.Sql;
 namespace Armadillo.Testing.MariaDb.Reuse;
 
 /// <summary>Keeps the databases of finished tests for later ones, because a reset is much faster than loading a schema.</summary>
-internal sealed class DatabasePool(ServerContext server, TestDatabases databases, TimeProvider time) : IAsyncDisposable
+internal sealed class DatabasePool(ServerContext server, TestDatabases databases, TimeProvider time)
 {
     private readonly ConcurrentStack<ReusableDatabase> _unused = [];
 
@@ -74,7 +74,7 @@ internal sealed class DatabasePool(ServerContext server, TestDatabases databases
     }
 
     /// <summary>Closes the connections. The databases end with their server.</summary>
-    public async ValueTask DisposeAsync()
+    public async Task CloseAsync()
     {
         while (_unused.TryPop(out var unused))
         {

@@ -89,7 +89,7 @@ public sealed class MariaDbServer : IRecordableResource
 
     internal async ValueTask CloseAsync()
     {
-        await _databases.DisposeAsync().ConfigureAwait(false);
+        await _databases.CloseAsync().ConfigureAwait(false);
         await Baselines.DisposeAsync().ConfigureAwait(false);
     }
 

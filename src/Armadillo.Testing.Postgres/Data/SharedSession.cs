@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Programs;
 

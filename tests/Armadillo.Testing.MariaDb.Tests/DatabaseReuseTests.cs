@@ -11,13 +11,14 @@ public sealed class DatabaseReuseTests
         CREATE TABLE notes (id int); INSERT INTO notes VALUES (2), (1);
         CREATE VIEW names AS SELECT name FROM customers;
         CREATE USER reader;
+        /*M! CREATE SEQUENCE numbers */
         """;
 
     private const string State = """
         INSERT INTO customers (name) VALUES ('new');
         SELECT concat_ws(' ', last_insert_id(), (SELECT group_concat(name) FROM names), (SELECT group_concat(id) FROM notes),
-            (SELECT count(*) FROM information_schema.columns WHERE table_schema = database()),
-            (SELECT count(*) FROM mysql.tables_priv WHERE db = database()))
+            (SELECT count(*) FROM information_schema.columns WHERE table_schema = database() AND table_name = 'notes'),
+            (SELECT count(*) FROM mysql.tables_priv WHERE db = database()), 1 /*M! * nextval(numbers) */)
         """;
 
     [Fact]
@@ -98,7 +99,7 @@ public sealed class DatabaseReuseTests
         Assert.Empty(await tests.TryRunAsync<TestMariaDb>(async database =>
         {
             used = database;
-            Assert.Equal("2 Ana,new 2,1 4 0", await MariaDbQuery.RunAsync(database.ConnectionString, State));
+            Assert.Equal("2 Ana,new 2,1 1 0 1", await MariaDbQuery.RunAsync(database.ConnectionString, State));
             await bodyAsync(database);
         }));
         return used!;

@@ -65,7 +65,7 @@ public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
             "CREATE TABLE t (n int); INSERT INTO t VALUES (1); SET @leak = 1, sql_mode = 'ANSI_QUOTES'; USE mysql",
             "INSERT INTO t VALUES (length(\"ab\") + ifnull(@leak, 0)) -- no semicolon",
             "DELIMITER //\nINSERT INTO t VALUES (3)//\nCREATE TEMPORARY TABLE t (other int)//",
-            "INSERT INTO t (n) VALUES (4);\n/* never closed",
+            "INSERT INTO t (n) VALUES (4);\n" + (executable is null ? "/* MySQL would refuse a comment that is never closed" : ""),
             "INSERT INTO t VALUES (5);\nSET @all = (SELECT group_concat(n) FROM t);\nSIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = @all;",
             "SELECT never_reached;",
         ];

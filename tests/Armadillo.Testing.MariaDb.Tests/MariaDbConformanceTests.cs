@@ -82,11 +82,8 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         Slow("create a database", "CREATE DATABASE d{n}"),
         Slow("alter a database", "ALTER DATABASE app CHARACTER SET latin1"),
         Slow("drop the database", "DROP DATABASE app"),
-        Slow("create a table", "CREATE TABLE t{n} (id int)"),
-        Slow("rename a table", "RENAME TABLE other.notes TO other.t{n}"),
-        Slow("add a column and a constraint", "ALTER TABLE items ADD c{n} int, ADD CHECK (id > 0)"),
-        Slow("create an index", "CREATE INDEX i{n} ON accounts (balance)"),
-        Slow("drop a partition", "ALTER TABLE parts DROP PARTITION low"),
+        Slow("create an index beside triggers", "CREATE INDEX i{n} ON accounts (balance)"),
+        Slow("alter a table with history", "SET system_versioning_alter_history = KEEP; ALTER TABLE prices ADD c{n} int"),
         Slow("replace a view", "CREATE OR REPLACE VIEW names AS SELECT {n} AS name"),
         Slow("create a trigger", "CREATE TRIGGER t{n} BEFORE UPDATE ON items FOR EACH ROW DO 0"),
         Slow("replace a procedure", "CREATE OR REPLACE PROCEDURE nothing() DO {n}"),
@@ -117,6 +114,15 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         Fast("delete with cascades", "DELETE FROM customers"),
         Fast("roll back an insert", "BEGIN; INSERT INTO orders (customer) VALUES (NULL); ROLLBACK"),
         Fast("insert a duplicate", "INSERT IGNORE INTO customers (name) VALUES ('Zoë')"),
+        Fast("insert a duplicate again", "INSERT IGNORE INTO customers (name) VALUES ('Zoë')"),
+        Fast(
+            "hide a write from both counters beside a duplicate",
+            """
+            SET GLOBAL userstat = 0; UPDATE performance_schema.setup_consumers SET enabled = 'NO' WHERE name = 'global_instrumentation';
+            INSERT INTO other.notes VALUES ({n});
+            SET GLOBAL userstat = 1; UPDATE performance_schema.setup_consumers SET enabled = 'YES' WHERE name = 'global_instrumentation';
+            INSERT IGNORE INTO customers (name) VALUES ('Zoë')
+            """),
         Fast("delete every type", "DELETE FROM `odd ``name.`"),
         Fast("fire triggers", "DELETE FROM accounts; INSERT INTO accounts VALUES ({n}, 1)"),
         Fast("use a default from a sequence", "INSERT INTO audit (what) VALUES ('{n}')"),
@@ -127,6 +133,12 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         Fast("empty other engines", "DELETE FROM in_myisam; DELETE FROM in_aria; DELETE FROM in_memory"),
         Fast("write other engines", "INSERT INTO in_myisam VALUES (); UPDATE in_aria SET id = {n}; INSERT INTO in_memory VALUES ({n})"),
         Fast("truncate", "TRUNCATE items; ALTER TABLE parts TRUNCATE PARTITION high"),
+        Fast("create a table", "CREATE TABLE t{n} (id int)"),
+        Fast("rename a table", "RENAME TABLE other.notes TO other.t{n}"),
+        Fast("add a column and a constraint", "ALTER TABLE items ADD c{n} int, ADD CHECK (id > 0)"),
+        Fast("drop a partition", "ALTER TABLE parts DROP PARTITION low"),
+        Fast("rename a parent of a view", "RENAME TABLE customers TO t{n}"),
+        Fast("alter every type", "ALTER TABLE `odd ``name.` DROP raw"),
         Fast("write another database", "SET sql_log_bin = 0; INSERT INTO other.notes VALUES ({n})"),
         Fast("write uncounted", "SET GLOBAL userstat = 0; INSERT INTO parts VALUES ({n}); SET GLOBAL userstat = 1"),
         Fast("run an idempotent migration", "CREATE TABLE IF NOT EXISTS items (id int)") with { MayLeaveNoTrace = true },

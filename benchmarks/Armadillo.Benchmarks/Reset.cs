@@ -48,7 +48,7 @@ internal static class Reset
         await using var run = new AssemblyRun(static _ => { });
         using var entered = run.Enter();
         await using var fixture = new Server(spec);
-        var (fast, slow, respawn) = (new Series(name), new Series("the same after a new table"), new Series("Respawn"));
+        var (fast, slow, respawn) = (new Series(name), new Series("the slow path"), new Series("Respawn"));
         var scope = await BeginAsync();
         for (var round = 0; round < Rounds; round++)
         {
@@ -58,7 +58,7 @@ internal static class Reset
 
         for (var round = 0; round < 5; round++)
         {
-            await ExecuteAsync("CREATE TABLE added (id int)");
+            await ExecuteAsync("CREATE VIEW added AS SELECT 1 AS id");
             slow.Add(await TimeAsync(GoToNextTestAsync));
         }
 

@@ -14,15 +14,30 @@ internal static class Archive
         return ReadMagic(stream);
     }
 
-    public static async Task RestoreAsync(MigrationFile file, MongoConnection primary, ServerTools tools, CancellationToken token)
+    /// <summary>An archive begins with a header and one document for each collection. Those with a dollar sign hold its users.</summary>
+    /// <exception cref="MigrationException">It is damaged, or has no collection.</exception>
+    public static List<CollectionName> ListCollections(MigrationFile file)
+    {
+        try
+        {
+            using var stream = MigrationFile.Open(file.FullPath);
+            ReadMagic(stream);
+            var names = BsonDocuments.Read(file, stream).Skip(1).Select(entry => new RawBsonDocument(entry.Bytes))
+                .Select(entry => new CollectionName(entry["db"].AsString, entry["collection"].AsString))
+                .Where(name => !name.Name.StartsWith('$') && !DumpedDatabases.IsOfServer(name.Database)).ToList();
+            return names.Count > 0 ? names : throw new MigrationException($"{file.Name} has no collection to restore.");
+        }
+        catch (Exception e) when (e is not MigrationException)
+        {
+            throw new MigrationException($"The archive {file.Name} cannot be read: {e.Message}", e);
+        }
+    }
+
+    public static async Task RestoreAsync(
+        MigrationFile file, DumpedDatabases databases, MongoConnection primary, ServerTools tools, CancellationToken token)
     {
         var collections = ListCollections(file);
-        var targets = DumpedDatabases.Map(collections.Select(name => name.Database), file.Database, file.Name);
-        if (targets.Count == 0)
-        {
-            throw new MigrationException($"{file.Name} has no collection to restore.");
-        }
-
+        var targets = collections.Select(name => name.Database).Distinct().ToDictionary(name => name, databases.GetTarget);
         List<string> arguments =
         [
             $"--config={await tools.WriteSecretAsync("restore.yaml", $"uri: \"{tools.Url}\"", token).ConfigureAwait(false)}",
@@ -34,7 +49,7 @@ internal static class Archive
         await tools.RunAsync("mongorestore", arguments, file, token).ConfigureAwait(false);
 
         // The tool succeeds even if it has skipped everything.
-        foreach (var name in collections.Where(name => targets.ContainsKey(name.Database) && !name.IsSystem))
+        foreach (var name in collections.Where(name => !name.IsSystem))
         {
             if (!await primary.HasCollectionAsync(targets[name.Database], name.Name, token).ConfigureAwait(false))
             {
@@ -48,15 +63,5 @@ internal static class Archive
         Span<byte> start = stackalloc byte[Magic.Length];
         stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         return start.SequenceEqual(Magic);
-    }
-
-    /// <summary>An archive begins with a header and one document for each collection. Those with a dollar sign hold its users.</summary>
-    private static List<CollectionName> ListCollections(MigrationFile file)
-    {
-        using var stream = MigrationFile.Open(file.FullPath);
-        ReadMagic(stream);
-        return [.. BsonDocuments.Read(file, stream).Skip(1).Select(entry => new RawBsonDocument(entry.Bytes))
-            .Select(entry => new CollectionName(entry["db"].AsString, entry["collection"].AsString))
-            .Where(name => !name.Name.StartsWith('$'))];
     }
 }

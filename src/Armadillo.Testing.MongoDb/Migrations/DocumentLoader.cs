@@ -17,7 +17,7 @@ internal interface IFileDocument
 }
 
 /// <summary>Inserts the documents of a file in their order. Only a few batches are in memory at a time.</summary>
-internal sealed class DocumentLoader(MongoConnection primary, MigrationFile file)
+internal sealed class DocumentLoader(MongoConnection primary, MigrationFile file, string database)
 {
     /// <summary>Even with the shortest documents, a batch has fewer than the 100,000 that a command may have.</summary>
     private const int BatchLength = 160 * 1024;
@@ -79,7 +79,7 @@ internal sealed class DocumentLoader(MongoConnection primary, MigrationFile file
             // A dump may have documents that are older than their validator. The buckets of a time series refuse this option.
             { "bypassDocumentValidation", true, file.Kind == FileKind.Bson && !CollectionName.IsBuckets(file.Collection) },
         };
-        var response = await primary.SendAsync(file.Database, command, cancellationToken).ConfigureAwait(false);
+        var response = await primary.SendAsync(database, command, cancellationToken).ConfigureAwait(false);
         if (!response["ok"].ToBoolean())
         {
             throw file.Fail($"in or after {batch.Documents[0].Position}", $"{response["errmsg"]}");

@@ -62,8 +62,12 @@ internal sealed partial class JsonDocuments(MigrationFile file)
     private static string FormatPosition(long number, long line) => $"document {number} at line {line}";
 
     /// <summary>The parser would take a date without an offset for one in the time zone of this machine.</summary>
-    [GeneratedRegex("""(?<!\\)(["'])\$date\1\s*:\s*(["'])(?![0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+(Z|[+-][0-9]{2}:?[0-9]{2})\2)""")]
+    [GeneratedRegex("""((?<!\\)["']\$date["']\s*:|[:\[,]\s*new\s+Date\s*\()\s*["'](?![-0-9]{10}T[0-9:.]+(Z|[+-][0-9:]{4,5})["'])""")]
     private static partial Regex VagueDate();
+
+    /// <summary>The parser would skip the comma, as a separator of thousands.</summary>
+    [GeneratedRegex("""(?<!\\)"\$number\w+"\s*:\s*"[^",]*,""")]
+    private static partial Regex NumberWithComma();
 
     /// <summary>The parser makes a regular expression of it, whereas <c>mongoimport</c> stores the two fields.</summary>
     [GeneratedRegex("""(?<!\\)"\$regex"\s*:\s*(?=")""")]
@@ -168,7 +172,12 @@ internal sealed partial class JsonDocuments(MigrationFile file)
         {
             if (VagueDate().IsMatch(Text))
             {
-                throw File.Fail(Position, "a $date needs a time and an offset, as in \"2024-05-31T12:00:00Z\".");
+                throw File.Fail(Position, "a date needs a time and an offset, as in \"2024-05-31T12:00:00Z\".");
+            }
+
+            if (NumberWithComma().IsMatch(Text))
+            {
+                throw File.Fail(Position, "a number has a comma. Write it as in \"1234.5\".");
             }
 
             if (LegacyRegex().IsMatch(Text))

@@ -20,9 +20,11 @@ internal enum FileKind
 /// <param name="FullPath">Where it is.</param>
 /// <param name="Name">Its path as the user has written it, for messages.</param>
 /// <param name="Kind">What it contains.</param>
-/// <param name="Database">The database into which it is loaded.</param>
-internal sealed record MigrationFile(string FullPath, string Name, FileKind Kind, string Database)
+internal sealed record MigrationFile(string FullPath, string Name, FileKind Kind)
 {
+    /// <summary>The database whose dump it belongs to, which is the name of its directory; null outside the directory of a dump.</summary>
+    public string? Source { get; init; }
+
     /// <summary>The collection of its documents or metadata.</summary>
     public string Collection { get; init; } = "";
 
@@ -42,6 +44,10 @@ internal sealed record MigrationFile(string FullPath, string Name, FileKind Kind
         if (IsCompressed)
         {
             ThrowIfCutOff();
+        }
+        else if (FullPath.EndsWith(".gz", StringComparison.OrdinalIgnoreCase) && new FileInfo(FullPath).Length == 0)
+        {
+            throw new InvalidDataException("The compressed file is incomplete.");
         }
 
         return Open(FullPath);

@@ -12,18 +12,28 @@ internal sealed class MigrationRun(IReadOnlyList<MongoMigration> migrations, str
     private const int UsualCompression = 10;
     private const int SecondsPerTool = 15;
 
+    private IEnumerable<MigrationFile> Files => migrations.SelectMany(ListFiles);
+
     /// <summary>Returns why files cannot be loaded, as far as that shows without a server.</summary>
-    public IEnumerable<string> FindProblems() => migrations.Select(FindProblem).OfType<string>();
+    public IEnumerable<string> FindProblems() =>
+        migrations.Select(migration => FindProblem(() => ListFiles(migration))).Append(FindProblem(MapDatabases))
+            .OfType<string>().Distinct();
+
+    /// <summary>Returns what the result depends on. A script may read any file of its directory.</summary>
+    public IReadOnlyList<string> FindInputFiles() => FindProblems().Any()
+        ? []
+        : [.. Files.Select(file => file.Kind == FileKind.Script ? Path.GetDirectoryName(file.FullPath)! : file.FullPath).Distinct()];
 
     /// <summary>Returns the time that the files add to the limit for the start.</summary>
-    public TimeSpan GetAllowedTime() => TimeSpan.FromSeconds(migrations.SelectMany(ListFiles).Sum(GetAllowedSeconds));
+    public TimeSpan GetAllowedTime() => TimeSpan.FromSeconds(Files.Sum(GetAllowedSeconds));
 
     public async Task RunAsync(IReadOnlyList<IInstanceInfo> members, CancellationToken cancellationToken)
     {
         var member = (Instance)await ReplicaSet.FindPrimaryAsync(members, cancellationToken).ConfigureAwait(false);
         using var primary = await MongoConnection.OpenAsync(member, cancellationToken).ConfigureAwait(false);
         using var tools = new ServerTools(member, executable);
-        var loader = new FileLoader(member, primary, tools);
+        var dumped = MapDatabases();
+        var loader = new FileLoader(member, primary, tools, dumped);
         foreach (var migration in migrations)
         {
             await (migration.Code is null
@@ -33,6 +43,12 @@ internal sealed class MigrationRun(IReadOnlyList<MongoMigration> migrations, str
 
         await ReplicaSet.WaitForReplicationAsync(primary, members.Count, cancellationToken).ConfigureAwait(false);
         var filled = (await primary.ListDatabasesAsync(cancellationToken).ConfigureAwait(false)).Order(StringComparer.Ordinal).ToList();
+        if (dumped.Renamed is { } original && filled.Contains(original))
+        {
+            throw new MigrationException($"The dump of {original} was loaded into the main database {database}, but another migration has "
+                + $"written to {original}. Set Database = \"{original}\" in the spec.");
+        }
+
         if (!filled.Contains(database) && filled.Find(name => !DumpedDatabases.IsOfServer(name)) is { } other)
         {
             throw new MigrationException($"The migrations have filled the database {other}, but the tests use {database}, which is empty. "
@@ -63,13 +79,18 @@ internal sealed class MigrationRun(IReadOnlyList<MongoMigration> migrations, str
         }
     }
 
-    private List<MigrationFile> ListFiles(MongoMigration migration) => migration.ListFiles(migrations, database);
+    private static IEnumerable<string> ListSources(MigrationFile file) => file switch
+    {
+        { Kind: FileKind.Archive } => Archive.ListCollections(file).Select(name => name.Database),
+        { Source: { } source } => [source],
+        _ => [],
+    };
 
-    private string? FindProblem(MongoMigration migration)
+    private static string? FindProblem(Func<object> read)
     {
         try
         {
-            _ = ListFiles(migration);
+            _ = read();
             return null;
         }
         catch (MigrationException e)
@@ -77,4 +98,8 @@ internal sealed class MigrationRun(IReadOnlyList<MongoMigration> migrations, str
             return e.Message;
         }
     }
+
+    private List<MigrationFile> ListFiles(MongoMigration migration) => migration.ListFiles(migrations);
+
+    private DumpedDatabases MapDatabases() => new(Files.SelectMany(ListSources), database);
 }

@@ -47,8 +47,8 @@ public sealed class MongoMigration
     /// and hidden files. So does a subdirectory without a migration of its own.
     /// </para>
     /// <para>
-    /// A dump of one database is loaded into <see cref="MongoDbSpec.Database"/>. Several databases keep their names. The users and roles of
-    /// a dump are not restored.
+    /// If all dumps together have one database, it is loaded into <see cref="MongoDbSpec.Database"/>. Several keep their names. The users
+    /// and roles of a dump are not restored.
     /// </para>
     /// </remarks>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
@@ -58,7 +58,7 @@ public sealed class MongoMigration
         return new(path) { _directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, AppContext.BaseDirectory)) };
     }
 
-    /// <summary>Loads one file of a kind that <see cref="FromDirectory"/> knows. A BSON file brings the metadata beside it.</summary>
+    /// <summary>Loads one file of a kind that <see cref="FromDirectory"/> knows. Documents bring the metadata beside them.</summary>
     /// <param name="path">The file. A relative path starts at the directory of the test assembly.</param>
     /// <param name="collection">The collection for a JSON or BSON file. Default: the name of the file.</param>
     public static MongoMigration FromFile(string path, string? collection = null)
@@ -82,26 +82,22 @@ public sealed class MongoMigration
 
     /// <summary>Lists the files to load, in their order. Code has none.</summary>
     /// <param name="all">The migrations of the spec, which may load a subdirectory of this one.</param>
-    /// <param name="database">The main database.</param>
     /// <exception cref="MigrationException">A file cannot be used, or there is none.</exception>
-    internal List<MigrationFile> ListFiles(IReadOnlyList<MongoMigration> all, string database)
+    internal List<MigrationFile> ListFiles(IReadOnlyList<MongoMigration> all)
     {
-        var listing = new FileListing(database, path => all.Any(other => other != this && other.IsWithin(path)));
+        var namedPaths = all.Select(other => other._directory ?? other._file).ToHashSet();
         try
         {
             if (_directory is not null)
             {
-                return listing.ReadDirectory(_directory, Name);
+                return new FileListing(namedPaths.Contains).ReadDirectory(_directory, Name);
             }
 
-            return _file is null ? [] : listing.ReadFile(_file, Name, _collection);
+            return _file is null ? [] : FileListing.ReadFile(_file, Name, _collection);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             throw new MigrationException($"The migration '{Name}' cannot be read: {e.Message}", e);
         }
     }
-
-    private bool IsWithin(string path) => $"{_directory ?? _file}{Path.DirectorySeparatorChar}"
-        .StartsWith(path + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 }

@@ -8,6 +8,8 @@ namespace Armadillo.Testing.MongoDb.Migrations;
 /// <summary>Runs a script with <c>mongosh</c>, much as the entry point of the official image does.</summary>
 internal static class Script
 {
+    public const string OrderAdvice = "Scripts run after the documents. To change that, number both: 01-init.js and 02-users.json.";
+
     /// <summary>A migration of migrate-mongo only exports its work, so the shell would run it without any effect.</summary>
     private const string Epilogue = """
         if (typeof module !== 'undefined' && typeof module.exports?.up === 'function') {
@@ -23,7 +25,7 @@ internal static class Script
         return Utf8.IsValid(bytes) ? text : throw new InvalidDataException($"mongosh cannot read UTF-16. Save {file.Name} as UTF-8.");
     }
 
-    public static async Task RunAsync(MigrationFile file, ServerTools tools, CancellationToken cancellationToken)
+    public static async Task RunAsync(MigrationFile file, string database, ServerTools tools, CancellationToken cancellationToken)
     {
         _ = ReadText(file);
         var server = new JsonObject
@@ -31,7 +33,7 @@ internal static class Script
             ["url"] = tools.Url,
             ["host"] = tools.Host,
             ["port"] = tools.Port,
-            ["database"] = file.Database,
+            ["database"] = database,
             ["user"] = MongoUrl.Owner,
             ["password"] = tools.Password,
         };
@@ -44,6 +46,25 @@ internal static class Script
             "--file", tools.Share(file.FullPath, withSiblings: true),
             "--file", await tools.WriteSecretAsync("epilogue.js", Epilogue, cancellationToken).ConfigureAwait(false),
         ];
-        await tools.RunAsync("mongosh", arguments, file, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await tools.RunAsync("mongosh", arguments, file, cancellationToken).ConfigureAwait(false);
+        }
+        catch (MigrationException e) when (FindHint(e.Message) is { } hint)
+        {
+            throw new MigrationException($"{e.Message}\n{hint}", e);
+        }
+    }
+
+    private static string? FindHint(string failure)
+    {
+        if (failure.Contains("Authentication failed", StringComparison.Ordinal))
+        {
+            return "The script is already logged in as root. Remove its own login, or set Password in the spec to the one that it uses.";
+        }
+
+        return failure.Contains("already exists", StringComparison.Ordinal) && !failure.Contains("User \"", StringComparison.Ordinal)
+            ? OrderAdvice
+            : null;
     }
 }

@@ -32,7 +32,9 @@ public sealed class FileTests : IDisposable
     [InlineData("{\n\"a\": \"open}\n{}", "line 2: a string does not end")]
     [InlineData("[1]", "line 1: expected a document")]
     [InlineData("{\0}\0", "line 1: it has a zero byte")]
-    [InlineData("""{"at": {"$date": "2024-05-31T12:00:00"}}""", "document 1 at line 1: a $date needs a time and an offset")]
+    [InlineData("""{"at": {"$date": "2024-05-31T12:00:00"}}""", "document 1 at line 1: a date needs a time and an offset")]
+    [InlineData("""{"at": new Date("2024-05-31")}""", "document 1 at line 1: a date needs a time and an offset")]
+    [InlineData("""{"n": {"$numberDouble": "1,5"}}""", "document 1 at line 1: a number has a comma")]
     [InlineData("""{"q": {"$regex": "^a", "$options": "i"}}""", "document 1 at line 1: $regex can mean")]
     public void A_bad_file_is_refused_with_its_name_and_position(string text, string message)
     {
@@ -56,13 +58,13 @@ public sealed class FileTests : IDisposable
     [Fact]
     public void Dumps_come_first_then_documents_then_numbered_files_then_scripts()
     {
-        string[] names = ["b.metadata.json", "z.bson", "b.jsonl", "2-y.json", "10_x.js", "011-y.json", "a.js"];
+        string[] names = ["011-y.metadata.json", "z.bson", "b.jsonl", "2-y.json", "10_x.js", "011-y.json", "a.js"];
         Array.ForEach([.. names, "README.md", ".gitkeep"], name => _seed.Add(name, "{}"));
 
-        var files = MongoMigration.FromDirectory(_seed.Path).ListFiles([], "test");
+        var files = MongoMigration.FromDirectory(_seed.Path).ListFiles([]);
 
         Assert.Equal(names, files.Select(file => Path.GetFileName(file.FullPath)));
-        Assert.Equal(["b", "z", "b", "y", "", "y", ""], files.Select(file => file.Collection));
+        Assert.Equal(["y", "z", "b", "y", "", "y", ""], files.Select(file => file.Collection));
     }
 
     [Theory]
@@ -70,11 +72,13 @@ public sealed class FileTests : IDisposable
     [InlineData("a.json more/b.json", "more would be left out")]
     [InlineData("README.md", "has nothing to load")]
     [InlineData("a.json a.jsonl", "would all be loaded into a")]
+    [InlineData("1-a.json 1-a.json.gz", "would all be loaded into a")]
+    [InlineData("a.json A.jsonl", "differ only in case")]
     [InlineData("shop.users.json", "collection: ")]
     [InlineData("2024_sales.json", "collection: ")]
     [InlineData("data.json load.js", "might then be loaded twice")]
     [InlineData("a.metadata.json", "the field 'read' is unknown")]
-    [InlineData("a/x.bson b/x.bson", "has the databases a, b, but the tests use test")]
+    [InlineData("a/x.bson b/x.bson", "have the databases a, b, but the tests use test")]
     public void A_directory_that_cannot_be_loaded_in_full_is_a_problem_of_the_spec(string names, string message)
     {
         Array.ForEach(names.Split(' '), name => _seed.Add(name, "{ read: './data.json' }"));
@@ -89,9 +93,27 @@ public sealed class FileTests : IDisposable
         _seed.Add("a.json");
         MongoMigration[] all = [MongoMigration.FromDirectory(_seed.Path), MongoMigration.FromFile(_seed.Add("shop.b.json"), "b")];
 
-        Assert.Equal(["a", "b"], all.SelectMany(migration => migration.ListFiles(all, "test")).Select(file => file.Collection));
+        Assert.Equal(["a", "b"], all.SelectMany(migration => migration.ListFiles(all)).Select(file => file.Collection));
+    }
+
+    [Fact]
+    public void A_subdirectory_is_left_to_other_migrations_only_if_they_load_all_of_it()
+    {
+        Array.ForEach(["a.json", "more/c.json"], name => _seed.Add(name));
+        MongoMigration[] all = [MongoMigration.FromDirectory(_seed.Path), MongoMigration.FromFile(_seed.Add("more/b.json"))];
+
+        Assert.Contains("left out", Assert.Throws<MigrationException>(() => all[0].ListFiles(all)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_reused_server_depends_on_the_metadata_of_a_file_and_on_the_directory_of_a_script()
+    {
+        var (metadata, documents) = (_seed.Add("a.metadata.json", "{}"), _seed.Add("a.json"));
+        MongoMigration[] migrations = [MongoMigration.FromFile(documents), MongoMigration.FromFile(_seed.Add("init.js"))];
+
+        Assert.Equal([metadata, documents, _seed.Path], ((ITopologySpec)new MongoDbSpec { Migrations = migrations }).FindInputFiles());
     }
 
     private static List<BsonDocument> Read(string path) =>
-        [.. new JsonDocuments(new MigrationFile(path, path, FileKind.Json, "test")).Read().Select(text => text.Parse())];
+        [.. new JsonDocuments(new MigrationFile(path, path, FileKind.Json)).Read().Select(text => text.Parse())];
 }

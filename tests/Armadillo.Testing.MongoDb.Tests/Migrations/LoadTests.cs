@@ -58,10 +58,12 @@ public sealed class LoadTests(MongoDbServer mongo) : IClassFixture<MongoDbFixtur
         ];
         Array.ForEach(commands, command => _client.GetDatabase("shop").RunCommand<BsonDocument>(command));
         await RunToolAsync("mongodump", arguments.Replace("{0}", _seed.Path, StringComparison.Ordinal).Split(' '));
+        var dumped = await DescribeAsync("shop");
+        await _client.DropDatabaseAsync("shop");
 
         await LoadAsync(MongoMigration.FromDirectory(_seed.Path));
 
-        Assert.Equal(await DescribeAsync("shop"), await DescribeAsync("test"));
+        Assert.Equal(dumped, await DescribeAsync("test"));
     }
 
     [Fact]
@@ -102,6 +104,29 @@ public sealed class LoadTests(MongoDbServer mongo) : IClassFixture<MongoDbFixtur
         await LoadAsync(MongoMigration.FromDirectory(_seed.Path));
 
         Assert.Equal(ids, (await FindAsync("test", "a")).Select(document => document["_id"].AsInt32));
+    }
+
+    [Fact]
+    public async Task The_dumps_of_several_databases_keep_their_names()
+    {
+        _seed.Add("test/a.bson", new BsonDocument("_id", 1).ToBson());
+        _seed.Add("audit/a.bson", new BsonDocument("_id", 2).ToBson());
+
+        await LoadAsync(MongoMigration.FromDirectory($"{_seed.Path}/test"), MongoMigration.FromDirectory($"{_seed.Path}/audit"));
+
+        Assert.Equal(1, Assert.Single(await FindAsync("test", "a"))["_id"]);
+        Assert.Equal(2, Assert.Single(await FindAsync("audit", "a"))["_id"]);
+    }
+
+    [Fact]
+    [Slow]
+    [Needs("mongosh")]
+    public async Task A_script_that_removes_the_documents_beside_it_needs_a_number()
+    {
+        _seed.Add("users.json", "{}");
+        _seed.Add("init.js", "db.users.drop();");
+
+        Assert.Contains("has removed all documents", await RefuseAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -148,8 +173,8 @@ public sealed class LoadTests(MongoDbServer mongo) : IClassFixture<MongoDbFixtur
         Assert.Contains("exports the function up", await RefuseAsync(), StringComparison.Ordinal);
     }
 
-    private Task LoadAsync(MongoMigration migration) =>
-        new MigrationRun([migration], "test", executable: null).RunAsync(mongo.Members, CancellationToken.None);
+    private Task LoadAsync(params MongoMigration[] migrations) =>
+        new MigrationRun(migrations, "test", executable: null).RunAsync(mongo.Members, CancellationToken.None);
 
     private async Task<string> RefuseAsync() =>
         (await Assert.ThrowsAsync<MigrationException>(() => LoadAsync(MongoMigration.FromDirectory(_seed.Path)))).Message;

@@ -39,7 +39,17 @@ public sealed class DatabaseReuseTests
 
         // The waiting databases are no reason for the slow path.
         Assert.Equal("", await tests.RunAsync(static () => { }));
-        await RunAsync(tests, static _ => Task.CompletedTask);
+        await AssertThatWhatATestCreatesElsewhereKeepsItsNameAndDefinerAsync(tests);
+    }
+
+    private static async Task AssertThatWhatATestCreatesElsewhereKeepsItsNameAndDefinerAsync(TestSeries<Shop> tests)
+    {
+        var first = await RunAsync(tests, database => MariaDbQuery.RunAsync(
+            database.ConnectionString, $"CREATE DATABASE {database.Name}_archive; CREATE PROCEDURE {database.Name}_archive.p() DO 0"));
+
+        var second = await RunAsync(tests, database => MariaDbQuery.RunAsync(database.ConnectionString, $"CALL {first.Name}_archive.p()"));
+
+        Assert.NotEqual(first.Name, second.Name);
     }
 
     private static async Task AssertThatTheLastTestIsLockedOutAsync(TestSeries<Shop> tests)

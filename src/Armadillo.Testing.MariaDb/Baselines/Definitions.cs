@@ -103,6 +103,8 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
         .ExceptBy(baseline._definitions.Select(definition => definition.Name), definition => definition.Name)
         .Any(definition => definition.Name.StartsWith("table ", StringComparison.Ordinal));
 
+    public bool HasMatch(Regex pattern) => _definitions.Any(definition => pattern.IsMatch(definition.Text));
+
     public bool HasFullTextIndex(TableName table) => _fullTextTables.Contains($"table {table}");
 
     /// <summary>MySQL keeps the semicolon after a body that was sent in a batch, but not after one from a dump.</summary>

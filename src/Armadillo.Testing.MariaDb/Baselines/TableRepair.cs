@@ -49,7 +49,12 @@ internal sealed partial class TableRepair(SavedDatabases baseline, Definitions c
 
     /// <summary>The rows of an excluded table are not saved, and a sequence would lose its position.</summary>
     private bool CanCreate(TableName name, string statement) =>
-        baseline.Rows.Find(name) is { Table.IsSequence: false, CanBeFilled: true } && !InexactPart().IsMatch(statement);
+        baseline.Rows.Find(name) is { Table.IsSequence: false, CanBeFilled: true } && !InexactPart().IsMatch(statement)
+            && !IndexOfForeignKey().IsMatch(statement.Replace("`, `", "`,`", StringComparison.Ordinal));
+
+    /// <summary>An index that the server has generated gives way to a later one, but is printed as if it had been declared.</summary>
+    [GeneratedRegex(@"\n  KEY `[^\n]*?` (?<columns>\([^\n]*?`\))[\s\S]* FOREIGN KEY \k<columns>")]
+    private static partial Regex IndexOfForeignKey();
 
     /// <summary>
     /// What an equal statement does not prove: the server replaces the characters and bytes that it cannot print, and rounds the default

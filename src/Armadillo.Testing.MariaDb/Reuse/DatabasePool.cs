@@ -21,7 +21,7 @@ internal sealed class DatabasePool(ServerContext server, TestDatabases databases
     {
         while (_unused.TryPop(out var unused))
         {
-            if (await unused.IsAliveAsync(cancellationToken).ConfigureAwait(false))
+            if (_canReuse && await unused.IsAliveAsync(cancellationToken).ConfigureAwait(false))
             {
                 return await LendAsync(unused, cancellationToken).ConfigureAwait(false);
             }
@@ -89,6 +89,15 @@ internal sealed class DatabasePool(ServerContext server, TestDatabases databases
         return new(database.Name, connectionString, async () =>
         {
             await TestDatabases.ClearPoolsAsync(connectionString, CancellationToken.None).ConfigureAwait(false);
+            if (!_canReuse || await database.HasChangedSurroundingsAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                // The account stays, because it may be the definer of what the test has created.
+                _canReuse = false;
+                await database.DisposeAsync().ConfigureAwait(false);
+                await databases.DropAsync(database.Name, CancellationToken.None).ConfigureAwait(false);
+                return;
+            }
+
             if (await database.TryResetAsync(CancellationToken.None).ConfigureAwait(false))
             {
                 _unused.Push(database);

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Accounts;
 using Armadillo.Testing.MariaDb.Baselines;
@@ -11,13 +12,14 @@ namespace Armadillo.Testing.MariaDb.Reuse;
 /// <summary>
 /// A copy of the main database that serves one test after another. Each test logs in with an account of its own, which ends with the test.
 /// </summary>
-internal sealed class ReusableDatabase(ServerContext server, string name, SqlSession session, TimeProvider time) : IAsyncDisposable
+internal sealed partial class ReusableDatabase(ServerContext server, string name, SqlSession session, TimeProvider time) : IAsyncDisposable
 {
     private static readonly TimeSpan _disconnectionInterval = TimeSpan.FromMilliseconds(1);
 
     private DirectoryInfo? _storage;
     private SavedDatabases _saved = null!;
     private HashSet<string> _grants = [];
+    private HashSet<string> _surroundings = [];
     private int _uses;
 
     public string Name => name;
@@ -36,10 +38,27 @@ internal sealed class ReusableDatabase(ServerContext server, string name, SqlSes
         _saved = await SavedDatabases.CaptureAsync(session, withoutExclusions, options, cancellationToken).ConfigureAwait(false);
         _grants = await ReadGrantsAsync(cancellationToken).ConfigureAwait(false);
         await session.ExecuteAsync(LockRetry.NeverWait, cancellationToken).ConfigureAwait(false);
+        _surroundings = await ReadSurroundingsAsync(cancellationToken).ConfigureAwait(false);
+        var rolesOfRoot = session.Product.IsMySql ? "mysql.role_edges WHERE to_user" : "mysql.roles_mapping WHERE user";
+        var roles = await session.QueryAsync($"SELECT 1 FROM {rolesOfRoot} = 'root'", cancellationToken).ConfigureAwait(false);
+        var dependsOnLogin = roles.Count > 0 || _saved.Definitions.HasMatch(UserFunction());
 
-        // An event would write between two tests. Neither the scores of an index nor reserved blocks of ids would be those of a new copy.
-        return !_saved.Definitions.HasEvents
-            && !_saved.Rows.Tables.Any(saved => saved.KeepsPosition || _saved.Definitions.HasFullTextIndex(saved.Table.Name));
+        // An event would write between two tests.
+        return !dependsOnLogin && !_saved.Definitions.HasEvents && _saved.Rows.Tables.All(IsResetExactly);
+    }
+
+    /// <summary>Whether tests have created a database, an account or a routine elsewhere, which may have this one's name or user.</summary>
+    public async Task<bool> HasChangedSurroundingsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return !_surroundings.IsSupersetOf(await ReadSurroundingsAsync(cancellationToken).ConfigureAwait(false));
+        }
+        catch (Exception e) when (e is MySqlException or InvalidOperationException)
+        {
+            // The reset fails on this connection too, and so drops the database.
+            return false;
+        }
     }
 
     /// <summary>Whether the server has neither been restarted nor closed the kit's connection.</summary>
@@ -52,6 +71,14 @@ internal sealed class ReusableDatabase(ServerContext server, string name, SqlSes
         var account = new Account(User);
         await account.CreateAsync(session, server.Instance.Plan.DirectAccess["password"], cancellationToken).ConfigureAwait(false);
         await account.GrantEverythingAsync(session, cancellationToken).ConfigureAwait(false);
+        if (session.Product.IsMySql)
+        {
+            // Until an account has logged in once, MySQL refuses a client that has neither TLS nor the server's public key.
+            var login = Login.Parse(server.Instance.Plan.DirectAccess["connectionString"]) with { User = User };
+            var connection = new MySqlConnection($"{login.ToConnectionString(name)};Pooling=false");
+            await using var disposesConnection = connection.ConfigureAwait(false);
+            await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Locks the test out, and puts back rows and counters.</summary>
@@ -92,6 +119,30 @@ internal sealed class ReusableDatabase(ServerContext server, string name, SqlSes
         {
             _storage.Delete(recursive: true);
         }
+    }
+
+    [GeneratedRegex(@"\b(user\(|(current|session|system)_user)", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex UserFunction();
+
+    /// <summary>
+    /// Other engines fill the slots of deleted rows, which changes the order. Neither the scores of an index nor reserved blocks of ids
+    /// would be those of a new copy.
+    /// </summary>
+    private bool IsResetExactly(SavedTable saved) =>
+        saved is { Table.Engine: "InnoDB" or "Aria", KeepsPosition: false } && !_saved.Definitions.HasFullTextIndex(saved.Table.Name);
+
+    /// <summary>Lists the databases, routines and accounts of the server, except the copies and their logins.</summary>
+    private async Task<HashSet<string>> ReadSurroundingsAsync(CancellationToken cancellationToken)
+    {
+        var rows = await session.QueryAsync(
+            $"""
+            SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT REGEXP '^{server.CopyPrefix}[0-9]+$';
+            SELECT routine_schema, routine_name FROM information_schema.routines
+                WHERE routine_schema <> 'sys' AND routine_schema NOT REGEXP '^{server.CopyPrefix}[0-9]+$';
+            SELECT user, host FROM mysql.user WHERE user NOT REGEXP '^{server.CopyPrefix}[0-9]+_[0-9]+$'
+            """,
+            cancellationToken).ConfigureAwait(false);
+        return [.. rows.Select(row => string.Join('\0', row))];
     }
 
     /// <returns>False if the test has used another account for the database, with which its code could connect again.</returns>

@@ -18,7 +18,7 @@ namespace Armadillo.Testing.MariaDb;
 /// database contains <c>'</c>, <c>"</c> or <c>\</c>.
 /// </para>
 /// </remarks>
-/// <param name="Name">The name of the database.</param>
+/// <param name="Name">The name of the database. A later test may get the same one.</param>
 /// <param name="ConnectionString">The connection string for MySqlConnector and MySql.Data.</param>
 public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncDisposable, IRecordableResource, IMariaDbQueryTarget
 {

@@ -9,8 +9,8 @@ internal static partial class SharedSession
 {
     private const string Mark = "armadillo: next script";
 
-    /// <summary>A transaction without changes may still be open.</summary>
-    private const string Reset = "ROLLBACK;\nDISCARD ALL;\n";
+    /// <summary>A transaction without changes may still be open, and a file's timeout must not apply to the cleanup.</summary>
+    private const string Reset = "ROLLBACK;\nRESET ALL;\nDISCARD ALL;\n";
 
     /// <summary>Returns the migration that has failed, with the reason; null after a success.</summary>
     public static async Task<(Migration Migration, MigrationException Error)?> RunAsync(

@@ -36,8 +36,13 @@ internal static partial class SessionSharing
     private static bool MayStoreLastingChange(PsqlScript script) =>
         script.HasIncludes || (StoredCode().IsMatch(script.Text) && LastingChange().IsMatch(script.Text));
 
-    /// <summary>Commands of psql, whose variables and options stay; libraries of extensions; the encoding of the next file.</summary>
-    [GeneratedRegex(@"\\|\b(EXTENSION|client_encoding|SET\s+NAMES)\b", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    /// <summary>
+    /// Commands of psql, whose variables and options stay; libraries of extensions; the encoding of the next file; reads of the statistics
+    /// and the temporary schema that earlier files have left.
+    /// </summary>
+    [GeneratedRegex(
+        @"\\|\b(EXTENSION|client_encoding|SET\s+NAMES|pg_stat_\w+|current_schemas)\b",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex OwnSessionFeature();
 
     /// <summary>
@@ -47,7 +52,7 @@ internal static partial class SessionSharing
     [GeneratedRegex(
         @"\bALTER\s+(DATABASE|ROLE|USER|SYSTEM)\b|\b(pg_db_role_setting|pg_reload_conf|ON\s+login|temp_buffers|setseed|SET\s+seed)\b"
             + @"|\b(RE)?SET\s+((LOCAL|SESSION)\s+)?(""?\w+""?\s*\.|%)|\bset_config\b(?!\s*\(\s*'(?!seed)\w+'\s*,)"
-            + @"|\bLOAD\s+(E?'|\$|%)|\bdblink|\bpl(python|perl|tcl|v8)",
+            + @"|\b(SET|ALTER)\s+('|%|/\*|--)|\bLOAD\s+(E?'|\$|%)|\bdblink|\bpl(python|perl|tcl|v8)",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex LastingChange();
 

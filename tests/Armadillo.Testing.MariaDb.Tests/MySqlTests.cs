@@ -108,7 +108,7 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
                 Change("insert", "INSERT INTO customers (name) VALUES (uuid()); INSERT INTO unused VALUES ()") with { IsFast = true },
                 Change("delete", "DELETE FROM customers; DELETE FROM types; DELETE FROM in_memory") with { IsFast = true },
                 Change("truncate", "TRUNCATE orders") with { IsFast = true },
-                Change("change tables", "RENAME TABLE customers TO people; ALTER TABLE types DROP j") with { IsFast = true },
+                Change("change tables", "RENAME TABLE unused TO other; ALTER TABLE types DROP j") with { IsFast = true },
                 new("leave a transaction open", async (server, _, token) =>
                 {
                     abandoned.ConnectionString = $"{server.ConnectionString};Pooling=false";

@@ -2,7 +2,7 @@ using Armadillo.Testing.MongoDb;
 using MongoDB.Bson;
 using MongoDB.Driver;
 
-namespace Examples.MongoDb.Seed;
+namespace Examples.MongoDb.FirstTest;
 
 #region docs/servers/mongodb.md
 public sealed class Shop() : MongoDbFixture(MongoMigration.FromDirectory("seed"));

@@ -112,15 +112,19 @@ public abstract class KitScenarios(Topology topology, Fail error)
 
         protected override async Task WriteAsync()
         {
-            await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);
+            await using var client = await ConnectAsync();
             await client.GetDatabase().ListRightPushAsync("orders", "tea");
         }
 
         protected override async Task<long> CountAsync()
         {
-            await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);
+            await using var client = await ConnectAsync();
             return await client.GetDatabase().ListLengthAsync("orders");
         }
+
+        /// <summary>The driver's 5 s are too short while the other scenarios start their containers.</summary>
+        private Task<ConnectionMultiplexer> ConnectAsync() =>
+            ConnectionMultiplexer.ConnectAsync($"{server.ConnectionString},connectTimeout=60000");
     }
 
     [ObserveConnections]

@@ -28,8 +28,6 @@ internal sealed class BenchmarkServices : IAsyncDisposable
 
     public ITopologyStarter Starter => _provider.GetRequiredService<ITopologyStarter>();
 
-    public IPostgresStarter Postgres => _provider.GetRequiredService<IPostgresStarter>();
-
     public IArangoStarter Arango => _provider.GetRequiredService<IArangoStarter>();
 
     /// <summary>An instance that is ready when it has written a line, and ends at SIGTERM.</summary>

@@ -1,9 +1,15 @@
 using Armadillo.Benchmarks;
+using Armadillo.Benchmarks.Features;
 
 if (args is ["once", var way])
 {
-    await (ContainerStart.Variants.Contains(way) ? ContainerStart.RunOnceAsync(way) : CoreStart.RunOnceAsync(way));
+    await CoreStart.RunOnceAsync(way);
     return 0;
+}
+
+if (args is ["features", ..])
+{
+    return await FeatureBenchmark.RunAsync(args[1..]);
 }
 
 if (args is ["suite-shapes", _, ..])
@@ -26,7 +32,6 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["exit-latency"] = ("from the death of an instance to the end of a pending wait", ExitLatency.RunAsync),
     ["start-ratio"] = ("a cluster's start against a script that knows everything in advance", StartRatio.RunAsync),
     ["core-start"] = ("redis, and the report of a wrong option: the core against Process.Start and a poll every 25 ms", CoreStart.RunAsync),
-    ["fixture-start"] = ("a fixture with a single server of its own", FixtureStart.RunAsync),
     ["one-test"] = ("dotnet test with one test of a sample against a run without a test", OneTest.RunAsync),
     ["suite-shapes"] = ("dotnet test of ten whole suites against Testcontainers with Respawn, and the limit", SuiteShapes.RunAsync),
     ["sweeps"] = ("a race, a crash and a lost response, failing and passing, against a loop", SweepTimes.RunAsync),
@@ -43,17 +48,12 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["recording"] = ("queries through such a link with and without a recording, and its memory", RecordingCost.RunAsync),
     ["emulator-start"] = ("the emulator's roles against a bare web server: spawn to first 200, memory", EmulatorStart.RunAsync),
     ["aql-scaling"] = ("the emulator's COLLECT, traversal, join and IN on ten times the data", AqlScaling.RunAsync),
-    ["postgres-start"] = ("PostgreSQL from the cache to the first query of a migrated database", PostgresStart.RunAsync),
-    ["test-databases"] = ("a clean database for each test, compared with other ways to get one", TestDatabases.RunAsync),
     ["arango-databases"] = ("a migrated ArangoDB database for each test, with more and more documents", ArangoDatabases.RunAsync),
     ["cluster-memory"] = ("the memory of an emulated cluster during 1,000 tests with a database each", ClusterMemory.RunAsync),
     ["seeded-reset"] = ("the reset of the SQL kits after three changed rows of 100, 100,000 and 1,000,000", SeededReset.RunAsync),
-    ["reset"] = ("the reset of PostgreSQL, MariaDB and MySQL after a test that wrote two rows, against Respawn", Reset.RunAsync),
-    ["mongo-reset"] = ("the reset of MongoDB after one changed document, and a wait for an idle system", MongoReset.RunAsync),
     ["failing-run"] = ("300 failing tests on 50,000 seeded rows, with and without their changed rows", FailingRun.RunAsync),
     ["seeded-kits"] = ("the reset of Redis, MongoDB, ArangoDB and RabbitMQ with a large and a small seed", SeededKits.RunAsync),
     ["agency-notice"] = ("a write in the agency until a watcher sees it, compared with a poll every 0.5 s", AgencyWatchLatency.RunAsync),
-    ["container-start"] = ("redis in a container beside Testcontainers, the engine's own calls and a process", ContainerStart.RunAsync),
     ["bundle"] = ("the failure bundle of a cluster of 8 servers", BundleWriting.RunAsync),
     ["failure-point"] = ("an inactive failure point against an empty loop", FailurePointCost.RunAsync),
     ["history"] = ("recording a million operations on 1,000 keys against reading the clock, and checking them", HistoryCost.RunAsync),
@@ -67,6 +67,7 @@ if (args is not [var name] || !benchmarks.TryGetValue(name, out var benchmark))
         Console.Error.WriteLine($"  {known,-15} {about}");
     }
 
+    Console.Error.WriteLine($"  {FeatureBenchmark.Usage}");
     Console.Error.WriteLine($"  {SuiteShapes.Usage}");
     Console.Error.WriteLine("  check-histories FOLDER [--cold]   the verdict and times of the checker for each of Jepsen's etcd logs");
     Console.Error.WriteLine("  check-transactions                the time of the checker for 100,000 generated transactions");

@@ -118,9 +118,9 @@ internal sealed class FeatureRun(Product product, ServerSource source, InputSize
                 await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"V{number}__step.sql"), script);
             }
 
-            var migration = SqlMigration.FromDirectory(folder.FullName);
+            var migrations = SqlMigration.FromDirectory(folder.FullName);
             var start = Compare($"start with {size.Files} new files", "");
-            await using var suite = new Suite(() => sql.CreateFixture(migration, Image, existingServer));
+            await using var suite = new Suite(() => sql.CreateFixture(migrations, Image, existingServer));
             await start.TimeOursAsync(suite.BeginTestAsync);
             start.Print();
         }

@@ -15,9 +15,9 @@ internal abstract class SqlProduct(string name, string generatedKey) : Product(n
     public sealed override string Cleanup => "Respawn";
 
     public sealed override ITopologyFixture CreateFixture(int tables, string? image, string? existingServer) =>
-        CreateFixture(SqlMigration.FromSql(GetSchema(tables)), image, existingServer);
+        CreateFixture([SqlMigration.FromSql(GetSchema(tables))], image, existingServer);
 
-    public abstract ITopologyFixture CreateFixture(SqlMigration migration, string? image, string? existingServer);
+    public abstract ITopologyFixture CreateFixture(IReadOnlyList<SqlMigration> migrations, string? image, string? existingServer);
 
     /// <summary>Returns a file of a migration folder, from 1. Each fifth creates a table, to which the next ones add columns.</summary>
     public string GetMigration(int number) =>
@@ -48,8 +48,8 @@ internal sealed class PostgresProduct(string name, PostgresSpec spec) : SqlProdu
 
     public override bool Supports(ServerSource source) => source is ServerSource.Installed || spec is { PgBouncer: false, Replicas: 0 };
 
-    public override ITopologyFixture CreateFixture(SqlMigration migration, string? image, string? existingServer) =>
-        new PostgresFixture { InitialSpec = spec with { Migrations = [migration], Image = image, ExistingServer = existingServer } };
+    public override ITopologyFixture CreateFixture(IReadOnlyList<SqlMigration> migrations, string? image, string? existingServer) =>
+        new PostgresFixture { InitialSpec = spec with { Migrations = migrations, Image = image, ExistingServer = existingServer } };
 
     public override string GetConnectionString(object owner) => owner switch
     {
@@ -79,10 +79,11 @@ internal sealed class MariaDbProduct(string name, string? executable) : SqlProdu
     /// <summary>The tests have no image of MySQL.</summary>
     public override bool Supports(ServerSource source) => executable is null || source is not ServerSource.Image;
 
-    public override ITopologyFixture CreateFixture(SqlMigration migration, string? image, string? existingServer) => new MariaDbFixture
-    {
-        InitialSpec = new() { Migrations = [migration], Executable = executable, Image = image, ExistingServer = existingServer },
-    };
+    public override ITopologyFixture CreateFixture(IReadOnlyList<SqlMigration> migrations, string? image, string? existingServer) =>
+        new MariaDbFixture
+        {
+            InitialSpec = new() { Migrations = migrations, Executable = executable, Image = image, ExistingServer = existingServer },
+        };
 
     public override string GetConnectionString(object owner) =>
         owner is TestMariaDb database ? database.ConnectionString : ((MariaDbFixture)owner).ConnectionString;

@@ -183,13 +183,16 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
         // The test may have made its changes through another coordinator.
         await _coordinators.UpdateAsync(cancellationToken).ConfigureAwait(false);
+        var skipsDefinitions = false;
         for (var number = 1; ; number++)
         {
+            var isPlanUnchanged = position?.PlanVersion is { } version && _checkedPlans == (version, version);
             var pass = new ResetPass(arango.Exclusions, HasApplication)
             {
                 IsFirst = number == 1,
                 IsOfTests = IsOfTests,
-                IsPlanUnchanged = position?.PlanVersion is { } version && _checkedPlans == (version, version),
+                KnowsDefinitions = isPlanUnchanged || skipsDefinitions,
+                HasSkippedCheck = skipsDefinitions,
             };
             await RestoreDatabasesAsync(pass, cancellationToken).ConfigureAwait(false);
             await RestoreUsersAsync(pass, cancellationToken).ConfigureAwait(false);
@@ -227,6 +230,8 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
                 throw new IrreversibleChangeException($"{difference} still differs from the baseline");
             }
 
+            // Restoring documents changes no definition, and without an application nothing else runs.
+            skipsDefinitions = server.Role == ArangoRole.SingleServer && !HasApplication && pass.ChangedObjects.IsEmpty;
             position = await WritePosition.ReadAsync(arango, server, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -23,10 +23,13 @@ internal sealed class ResetPass(ResetExclusions exclusions, bool keepsNewObjects
     /// <summary>Whether no earlier pass of this reset has written anything.</summary>
     public bool IsFirst { get; init; }
 
-    /// <summary>Whether the plan of a cluster proves that the properties and indexes of collections are those of the baseline.</summary>
-    public bool IsPlanUnchanged { get; init; }
+    /// <summary>
+    /// Whether the properties and indexes of collections are known to be those of the baseline, from the plan of a cluster or from the pass
+    /// before.
+    /// </summary>
+    public bool KnowsDefinitions { get; init; }
 
-    /// <summary>Whether it has not read a large collection again after an earlier pass, so that the next reset must.</summary>
+    /// <summary>Whether it has not read something again after an earlier pass, so that the next reset must.</summary>
     public bool HasSkippedCheck { get; set; }
 
     /// <summary>The large collections that were read, each with the time that this took.</summary>

@@ -90,7 +90,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task RestoreAsync(ResetPass pass, int? count, CancellationToken cancellationToken)
     {
-        if (pass.IsPlanUnchanged && IsDescribedByPlan)
+        if (pass.KnowsDefinitions && IsDescribedByPlan)
         {
             await _documents.RestoreAsync(pass, count, cancellationToken).ConfigureAwait(false);
             return;

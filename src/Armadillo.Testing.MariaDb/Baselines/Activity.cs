@@ -36,6 +36,9 @@ internal sealed class Activity
     private long _attemptedWrites;
     private long _ownWrites;
 
+    /// <summary>The number of status variables that were read for these counters.</summary>
+    public int StatusRows { get; private init; }
+
     /// <summary>Reads the counters. The statements of the session itself are left out.</summary>
     public static async Task<Activity> ReadAsync(SqlSession session, CancellationToken cancellationToken) =>
         Parse(await session.QueryGroupsAsync(GetQueries(session.Product), cancellationToken).ConfigureAwait(false));
@@ -62,7 +65,7 @@ internal sealed class Activity
     /// <summary>Takes the results of <see cref="GetQueries"/>.</summary>
     public static Activity Parse(List<List<string[]>> results)
     {
-        var activity = new Activity();
+        var activity = new Activity { StatusRows = results[0].Count + results[2].Count };
         results[0].ForEach(row => activity.Add(isOwn: false, row));
         results[1].ForEach(row => activity._changedRows[new TableName(row[0], row[1])] = long.Parse(row[2], CultureInfo.InvariantCulture));
         results[2].ForEach(row => activity.Add(isOwn: true, row));

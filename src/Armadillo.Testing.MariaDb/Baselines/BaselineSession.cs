@@ -10,6 +10,12 @@ internal sealed class BaselineSession(ServerContext server) : IAsyncDisposable
     private SqlSession? _session;
     private object? _run;
 
+    /// <summary>The baseline whose rows it has restored last. MySQL's counters leave out those writes.</summary>
+    public SqlBaseline? LastRestored { get; set; }
+
+    /// <summary>The sum of <see cref="Activity.StatusRows"/> over all that the baselines have read.</summary>
+    public long StatusRows { get; set; }
+
     /// <summary>Returns the connection; a new one when a test has killed it or restarted the server.</summary>
     public async Task<SqlSession> GetAsync(CancellationToken cancellationToken)
     {

@@ -50,7 +50,7 @@ internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
             }
 
             HashSet<TableName> restored = [];
-            reason = await Databases.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
+            reason = await Databases.RestoreRowsAsync(session, written: null, Retry, restored, cancellationToken).ConfigureAwait(false);
             if (restored.Count == 0)
             {
                 break;

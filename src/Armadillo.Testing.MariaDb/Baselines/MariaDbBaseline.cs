@@ -94,18 +94,10 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
             written = written.Union(attempted ?? []);
         }
 
-        var candidates = comparesAll
-            ? [.. Databases.Rows.Tables]
-            : await Retry.RunAsync(() => Databases.Rows.FindCandidatesAsync(session, written, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
-        var names = candidates.ConvertAll(saved => saved.Table.Name);
-        var reason = await Retry.RunAsync(
-            () => Databases.Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken)
+        var reason = await Databases.RestoreRowsAsync(session, comparesAll ? null : written, Retry, restored, cancellationToken)
             .ConfigureAwait(false);
         if (reason is null)
         {
-            await Databases.ResetCountersAsync(session, names, Retry, cancellationToken).ConfigureAwait(false);
-
             // Whatever was written since it was read, by an application or by the reset, is compared again after the next test.
             Mark = activity;
             _mustCompareAll = false;

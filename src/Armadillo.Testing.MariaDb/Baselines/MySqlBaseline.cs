@@ -4,18 +4,22 @@ using Armadillo.Testing.MariaDb.Tables;
 namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
-/// Resets a MySQL server. It does not count the writes to each table reliably, so all tables are compared after each test, and after schema
-/// statements all definitions. Tables, rows and counters are put back; any other difference, and any statement of an unknown kind,
-/// restores the data directory.
+/// Resets a MySQL server. It compares only the written tables if its counters account for every write. They do not after a query that has
+/// filled an internal temporary table, so all tables are compared then, and after schema statements all definitions. Tables, rows and
+/// counters are put back; any other difference, and any statement of an unknown kind, restores the data directory.
 /// </summary>
 internal sealed class MySqlBaseline(SqlBaselines all) : WholeServerBaseline(all)
 {
     /// <summary>The counters at the last two resets. A statement is counted when it begins, so the first comparison may miss it.</summary>
     private (Activity? BeforeLast, Activity? Last) _compared;
 
+    /// <summary>The attempts before the last comparison of rows; null if the next one must cover all tables.</summary>
+    private WriteAttempts? _attempts;
+
     protected override Task MarkAsync(CancellationToken cancellationToken)
     {
         _compared = default;
+        _attempts = null;
         return base.MarkAsync(cancellationToken);
     }
 
@@ -29,10 +33,16 @@ internal sealed class MySqlBaseline(SqlBaselines all) : WholeServerBaseline(all)
 
         // A schema statement that is still running, or waiting for a lock, will not be counted again.
         _compared = reason is null && check is { Holders: [], HasRunningStatement: false } ? (_compared.Last, check.Activity) : default;
+        if (mayDiffer || Connection.LastRestored != this)
+        {
+            _attempts = null;
+        }
+
+        Connection.LastRestored = this;
         for (var pass = 0; reason is null && pass < MaxPasses; pass++)
         {
             HashSet<TableName> restored = [];
-            reason = await Databases.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
+            reason = await RestoreRowsAsync(session, restored, cancellationToken).ConfigureAwait(false);
             if (restored.Count == 0)
             {
                 break;
@@ -41,6 +51,20 @@ internal sealed class MySqlBaseline(SqlBaselines all) : WholeServerBaseline(all)
             await Locks.WaitForUsersAsync(session, restored, cancellationToken).ConfigureAwait(false);
         }
 
+        return reason;
+    }
+
+    private async Task<string?> RestoreRowsAsync(SqlSession session, HashSet<TableName> restored, CancellationToken cancellationToken)
+    {
+        var earlier = Interlocked.Exchange(ref _attempts, null);
+        var attempts = await WriteAttempts.ReadOfOthersAsync(session, Connection.StatusRows, cancellationToken).ConfigureAwait(false);
+        var written = earlier is null ? null : attempts?.FindTablesSince(earlier);
+
+        // The performance schema may spell a name in another case.
+        var areKnown = written?.TrueForAll(Databases.Rows.IsKnown) is true;
+        var reason = await Databases.RestoreRowsAsync(session, areKnown ? written : null, Retry, restored, cancellationToken)
+            .ConfigureAwait(false);
+        _attempts = reason is null ? attempts : null;
         return reason;
     }
 }

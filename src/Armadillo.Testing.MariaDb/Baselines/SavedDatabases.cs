@@ -32,25 +32,34 @@ internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, D
         return new SavedDatabases(rows, Counters.Add(rows.Tables.Select(saved => saved.Table)), definitions);
     }
 
-    /// <summary>Compares all tables, puts back rows and counters, and adds the changed tables to <paramref name="restored"/>.</summary>
+    /// <summary>Compares tables, and puts back their rows and counters.</summary>
+    /// <param name="session">The connection of the reset.</param>
+    /// <param name="written">The tables that the server has counted as written; null to compare all.</param>
+    /// <param name="retry">Repeats what finds a lock taken.</param>
+    /// <param name="restored">Gets the changed tables.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why that is impossible; <see langword="null"/> when it is done.</returns>
     public async Task<string?> RestoreRowsAsync(
-        SqlSession session, LockRetry retry, HashSet<TableName> restored, CancellationToken cancellationToken)
+        SqlSession session, IEnumerable<TableName>? written, LockRetry retry, HashSet<TableName> restored,
+        CancellationToken cancellationToken)
     {
-        List<SavedTable> candidates = [.. Rows.Tables];
+        var candidates = written is null
+            ? [.. Rows.Tables]
+            : await retry.RunAsync(() => Rows.FindCandidatesAsync(session, written, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+        var names = candidates.ConvertAll(saved => saved.Table.Name);
         var reason = await retry.RunAsync(
             () => Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken).ConfigureAwait(false);
         if (reason is null)
         {
-            await ResetCountersAsync(session, [.. Rows.Tables.Select(saved => saved.Table.Name)], retry, cancellationToken)
-                .ConfigureAwait(false);
+            await ResetCountersAsync(session, names, retry, cancellationToken).ConfigureAwait(false);
         }
 
         return reason;
     }
 
     /// <summary>Resets the counters and full-text indexes of some tables, and the sequences that are not restored with the rows.</summary>
-    public async Task ResetCountersAsync(
+    private async Task ResetCountersAsync(
         SqlSession session, IReadOnlyList<TableName> tables, LockRetry retry, CancellationToken cancellationToken)
     {
         await FullText.RebuildAsync(session, tables, retry, cancellationToken).ConfigureAwait(false);

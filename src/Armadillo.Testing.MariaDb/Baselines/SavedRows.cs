@@ -57,6 +57,8 @@ internal sealed class SavedRows(
 
     public SavedTable? Find(TableName name) => tables.GetValueOrDefault(name);
 
+    public bool IsKnown(TableName name) => tables.ContainsKey(name) || excluded.Exists(table => table.Name == name);
+
     /// <summary>Adds to the written tables those whose changes the server does not count.</summary>
     public async Task<List<SavedTable>> FindCandidatesAsync(
         SqlSession session, IEnumerable<TableName> written, CancellationToken cancellationToken)
@@ -77,7 +79,7 @@ internal sealed class SavedRows(
 
         // A write to a MERGE table is counted for it, and not for the table that stores the row.
         var candidates = names.Distinct().Where(tables.ContainsKey).Select(name => tables[name]).ToList();
-        return candidates.Exists(saved => saved.Table.Engine == "MRG_MyISAM") ? [.. Tables] : candidates;
+        return candidates.Exists(saved => saved.Table.Engine is "MRG_MyISAM" or "MRG_MYISAM") ? [.. Tables] : candidates;
     }
 
     /// <summary>Makes one attempt to put back the rows of the tables that differ. It throws when a lock is taken.</summary>

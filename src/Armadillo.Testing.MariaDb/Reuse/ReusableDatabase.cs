@@ -102,9 +102,11 @@ internal sealed partial class ReusableDatabase(ServerContext server, string name
                 return false;
             }
 
+            var obstacle = await _saved.RestoreRowsAsync(session, written: null, retry, restored: [], cancellationToken)
+                .ConfigureAwait(false);
+
             // A login that was in progress meanwhile may have succeeded.
-            return await _saved.RestoreRowsAsync(session, retry, restored: [], cancellationToken).ConfigureAwait(false) is null
-                && await ListConnectionsAsync(cancellationToken).ConfigureAwait(false) is [];
+            return obstacle is null && await ListConnectionsAsync(cancellationToken).ConfigureAwait(false) is [];
         }
         catch (Exception e) when (e is MySqlException or TimeoutException or InvalidOperationException)
         {

@@ -40,15 +40,18 @@ public sealed class KillAtEndTests : IDisposable
         Assert.All(topology.Instances.Skip(1), instance => Assert.Equal(ProcessSignal.Terminate, instance.LastExit?.Signal));
     }
 
-    [Fact]
-    public async Task A_server_whose_directory_is_kept_shuts_down()
+    [Theory]
+    [InlineData(Retention.Keep, false)]
+    [InlineData(Retention.DeleteWhenClean, true)]
+    public async Task A_kept_directory_costs_a_shutdown_only_if_the_user_has_asked_for_it(Retention retention, bool isKilled)
     {
-        await using var services = CreateServices(Retention.Keep);
+        await using var services = CreateServices(retention);
         var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(Topology(Server));
+        topology.Workspace.Keep("a test failed");
 
         await topology.StopAsync();
 
-        Assert.Equal(ProcessSignal.Terminate, topology["server"].LastExit?.Signal);
+        Assert.Equal(isKilled ? ProcessSignal.Kill : ProcessSignal.Terminate, topology["server"].LastExit?.Signal);
     }
 
     private ServiceProvider CreateServices(Retention retention) => new ServiceCollection()

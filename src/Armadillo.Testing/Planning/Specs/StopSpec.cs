@@ -41,11 +41,12 @@ public sealed record StopSpec
     public Func<IInstanceInfo, CancellationToken, Task>? Prepare { get; init; }
 
     /// <summary>
-    /// For kits: whether the server may be killed when the whole topology ends, because its data is deleted then. Default: false.
+    /// For kits: whether the server may be killed when the whole topology ends. It must be able to recover from that. Default: false.
     /// </summary>
     /// <remarks>
-    /// The stop stays graceful if the directory is kept, if the spec changes how the server is stopped or forbids texts in its log, under a
-    /// wrapper, and for a process that may have been built with a sanitizer or for coverage. A container is not searched for such a build.
+    /// The stop stays graceful with <see cref="Retention.Keep"/>, if the spec changes how the server is stopped or forbids texts in its
+    /// log, under a wrapper, and for a process that may have been built with a sanitizer or for coverage. A container is not searched for
+    /// such a build.
     /// </remarks>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool MayKillAtEnd { get; init; }

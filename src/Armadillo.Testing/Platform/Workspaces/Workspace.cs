@@ -52,6 +52,9 @@ public sealed class Workspace
     /// <summary>Whether it stays after the stop, as far as is known.</summary>
     internal bool IsToBeKept => _retention == Retention.Keep || (_retention != Retention.Delete && KeepReason is not null);
 
+    /// <summary>Whether the user has asked to keep it after every run.</summary>
+    internal bool IsAlwaysKept => _retention == Retention.Keep;
+
     /// <summary>Keeps the directory after the stop. The first reason is reported.</summary>
     /// <param name="reason">For the message, for example <c>dbserver-1 crashed</c>.</param>
     public void Keep(string reason) => KeepReason ??= reason;

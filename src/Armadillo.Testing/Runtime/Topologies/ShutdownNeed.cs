@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Armadillo.Testing.Topologies;
 
-/// <summary>Decides whether anything depends on the shutdown of a server whose data is about to be deleted.</summary>
+/// <summary>Decides whether anything depends on the shutdown of a server whose topology ends.</summary>
 internal static class ShutdownNeed
 {
     /// <summary>Names in the executables of sanitizer and coverage builds, which write their results when they exit.</summary>

@@ -131,7 +131,7 @@ internal sealed class StopSequence(TopologyParts parts)
             await Task.WhenAll(dependents).ConfigureAwait(false);
             try
             {
-                if (!parts.Workspace.IsToBeKept && ShutdownNeed.IsAbsent(instance))
+                if (!parts.Workspace.IsAlwaysKept && ShutdownNeed.IsAbsent(instance))
                 {
                     await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
                 }

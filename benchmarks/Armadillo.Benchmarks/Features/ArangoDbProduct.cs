@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Net.Http.Json;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.ArangoDb;
@@ -81,7 +82,9 @@ internal sealed class ArangoDbProduct() : Product("arangodb")
 
         private async Task<JsonNode> SendAsync(HttpMethod method, string path, object? body = null)
         {
-            using var request = new HttpRequestMessage(method, path) { Content = body is null ? null : JsonContent.Create(body) };
+            // The server refuses a body without a length, as JsonContent sends it.
+            using var content = body is null ? null : new StringContent(JsonSerializer.Serialize(body));
+            using var request = new HttpRequestMessage(method, path) { Content = content };
             using var response = await http.SendAsync(request);
             return (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>())!;
         }

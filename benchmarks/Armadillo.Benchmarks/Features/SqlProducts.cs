@@ -72,7 +72,7 @@ internal sealed class MariaDbProduct(string name, string? executable) : SqlProdu
         "mariadb:11.8",
         3306,
         "mariadb-install-db --no-defaults --datadir=/tmp/data --force --skip-test-db; "
-        + "echo 'CREATE DATABASE app; CREATE USER app; GRANT ALL ON app.* TO app;' > /tmp/init.sql; "
+        + "printf '%s;\\n' 'CREATE DATABASE app' 'CREATE USER app' 'GRANT ALL ON app.* TO app' > /tmp/init.sql; "
         + "exec mariadbd --no-defaults --datadir=/tmp/data --socket=/tmp/socket --skip-name-resolve --init-file=/tmp/init.sql",
         port => $"Server=127.0.0.1;Port={port};User=app;Database=app");
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.Documentation.Tests;
 
-/// <summary>What a newcomer reads shows one way for each task. The others belong in docs/reference/alternatives.md.</summary>
+/// <summary>What a newcomer reads shows one way for each task. The others belong in docs/start/migrating.md.</summary>
 public sealed partial class OneWayTests
 {
     private static readonly string[] _referencePages = ["docs/reference/", "docs/design/", "docs/architecture.md"];
@@ -29,7 +29,7 @@ public sealed partial class OneWayTests
         var found = all.SelectMany(page => Alternative().Matches(page.Text).Select(match => $"{page.Name}: {match.Value}")).ToList();
 
         Assert.NotEmpty(all);
-        Assert.True(found.Count == 0, $"Use the usual way of docs/reference/alternatives.md:\n{string.Join('\n', found)}");
+        Assert.True(found.Count == 0, $"Use the usual way of docs/start/migrating.md:\n{string.Join('\n', found)}");
     }
 
     private static IEnumerable<Page> ReadSources(string folder) =>

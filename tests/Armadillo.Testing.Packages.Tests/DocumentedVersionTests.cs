@@ -4,7 +4,7 @@ using Armadillo.Testing.Commands;
 namespace Armadillo.Testing.Packages.Tests;
 
 /// <summary>
-/// Compares docs/reference/versions.md with the versions that other files pin or promise. <see cref="NewProjects"/> reads the remaining
+/// Compares docs/reference/platforms.md with the versions that other files pin or promise. <see cref="NewProjects"/> reads the remaining
 /// ones from that page.
 /// </summary>
 public sealed class DocumentedVersionTests
@@ -67,5 +67,5 @@ public sealed class DocumentedVersionTests
 
     private static void AssertContains(string file, string text) => Assert.True(
         File.ReadAllText(Path.Combine(Checkout.Root, file)).Contains(text, StringComparison.Ordinal),
-        $"{file} does not agree with docs/reference/versions.md, which calls for: {text}");
+        $"{file} does not agree with docs/reference/platforms.md, which calls for: {text}");
 }

@@ -2,7 +2,7 @@ using Armadillo.Testing.Commands;
 
 namespace Armadillo.Testing.Packages.Tests;
 
-/// <summary>A row of docs/reference/versions.md. Tests take their versions from there, so the manual promises what is tested.</summary>
+/// <summary>A row of docs/reference/platforms.md. Tests take their versions from there, so the manual promises what is tested.</summary>
 internal sealed record VersionRange(string Name, string Oldest, string Newest)
 {
     public static IReadOnlyList<VersionRange> All { get; } =

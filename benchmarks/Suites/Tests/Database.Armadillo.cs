@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace Armadillo.Benchmarks.Suites;
 
-/// <summary>The fixture for tests with a factory of their own, which docs/reference/alternatives.md describes.</summary>
+/// <summary>The fixture for tests with a factory of their own, which docs/start/migrating.md describes.</summary>
 public sealed class Database : PostgresFixture
 {
     public Database() => BaselineApplication = db => new WebApplicationFactory<Program>()

@@ -2,7 +2,7 @@ using Armadillo.Testing.ArangoDb;
 
 namespace Examples.ArangoDb.RebootIds;
 
-#region docs/servers/agency.md
+#region docs/servers/cluster.md
 public sealed class RebootTests(ClusterFixture cluster, IAgency agency) : IClassFixture<ClusterFixture>
 {
     [Fact]

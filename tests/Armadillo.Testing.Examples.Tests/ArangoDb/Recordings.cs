@@ -4,7 +4,7 @@ using Armadillo.Testing.RequestFailures;
 
 namespace Examples.ArangoDb.Recordings;
 
-#region docs/start/tools.md
+#region docs/start/concepts.md
 [ObserveConnections]
 public sealed class ObservedServer() : SingleServerFixture(ArangoMigration.FromFile("products.json"));
 

@@ -72,7 +72,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     [Fact]
     public async Task The_agency_applies_each_kind_of_transaction()
     {
-        #region docs/servers/agency.md
+        #region docs/servers/cluster.md
         var counter = AgencyPath.Root / "arango/Testing/counter";
         var members = AgencyPath.Root / "arango/Testing/members";
 
@@ -100,7 +100,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
 
         var end = await Assert.ThrowsAsync<EndOfStreamException>(async () =>
         {
-            #region docs/servers/agency.md
+            #region docs/servers/cluster.md
             await agency.WaitForAsync(AgencyPath.Plan / "DBServers", servers => servers?.AsObject().Count == 3);
 
             // Yields the value, then each change of it.
@@ -119,7 +119,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     {
         using var output = new StringWriter();
 
-        #region docs/servers/agency.md
+        #region docs/servers/cluster.md
         AgencyDump before = await agency.DumpAsync();
         await cluster.Coordinators[0].CreateCollectionAsync("orders");
         output.WriteLine(before.CompareWith(await agency.DumpAsync()).ToString());
@@ -175,7 +175,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     [Fact]
     public async Task The_agency_names_its_leader_and_reserves_ids()
     {
-        #region docs/servers/agency.md
+        #region docs/servers/cluster.md
         ArangoServer leader = await agency.WaitForLeaderAsync();
         AgentConfig config = await agency.GetConfigAsync(leader);
         long firstId = await agency.ReserveIdsAsync(10);

@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace Examples.Data;
 
-#region docs/data/class-set-up.md
+#region docs/data/sharing.md
 public sealed class Club() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE members (name text)"))
 {
     public object? Execute(string sql)
@@ -46,7 +46,7 @@ public sealed class EmptyClubTests(Club club)
 }
 #endregion
 
-#region docs/data/class-set-up.md
+#region docs/data/sharing.md
 public sealed class WithPrices(Club club) : IAsyncLifetime
 {
     public async Task InitializeAsync()

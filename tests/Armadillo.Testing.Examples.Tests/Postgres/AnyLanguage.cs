@@ -3,7 +3,7 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Postgres.AnyLanguage;
 
-#region docs/servers/application-instances.md
+#region docs/servers/postgres.md
 public sealed class RunningShop() : PostgresFixture(SqlMigration.FromDirectory("migrations"))
 {
     public PostgresApplication Web { get; private set; } = null!;

@@ -10,7 +10,7 @@ namespace Examples.Postgres.ApplicationPerTest;
 
 public sealed class ShopDatabase() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
-#region docs/reference/alternatives.md
+#region docs/start/migrating.md
 public sealed class OrderTests(TestDatabase database, ITestRun test) : IClassFixture<ShopDatabase>, IDisposable
 {
     private readonly WebApplicationFactory<Program> _shop = new WebApplicationFactory<Program>().WithWebHostBuilder(builder => builder

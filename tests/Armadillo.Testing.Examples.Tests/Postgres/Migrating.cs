@@ -10,7 +10,7 @@ namespace Examples.Postgres.Migrating;
 
 public sealed class FromTestcontainersTests
 {
-    #region docs/reference/alternatives.md
+    #region docs/start/migrating.md
     private readonly PostgresFixture _postgres = new() { InitialSpec = new() { Database = "shop", User = "clerk", Superuser = true } };
     #endregion
 
@@ -28,7 +28,7 @@ public sealed class FromTestcontainersTests
 
 public sealed class MigratesAtStartupTests
 {
-    #region docs/reference/alternatives.md
+    #region docs/start/migrating.md
     private readonly PostgresFixture _postgres = new()
     {
         BaselineApplication = db => new WebApplicationFactory<Program>()
@@ -66,7 +66,7 @@ public sealed class OwnResetTests(ShopHost shop)
     }
 }
 
-#region docs/start/tools.md
+#region docs/start/concepts.md
 public sealed class OrderTests(ShopHost shop, IFaults faults)
 {
     private readonly HttpClient _client = shop.CreateClient();

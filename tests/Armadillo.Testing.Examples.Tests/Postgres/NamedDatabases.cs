@@ -14,7 +14,7 @@ public sealed class BlogTests(PostgresServer server) : IClassFixture<Shop>, IDis
         var blog = await server.Instances.CreateAsync("blog");
         await blog.ExecuteAsync("CREATE TABLE posts AS SELECT 'Hello' AS title");
 
-        #region docs/servers/application-instances.md
+        #region docs/servers/postgres.md
         await using var snapshot = await blog.TakeSnapshotAsync();
         await blog.RestoreAsync(snapshot);                        // applications that connect through PgBouncer only notice a delay
         await blog.BackUpAsync("blog.dump");                      // pg_dump

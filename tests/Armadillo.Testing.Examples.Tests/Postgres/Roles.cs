@@ -3,7 +3,7 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Postgres.Roles;
 
-#region docs/servers/postgres-roles.md
+#region docs/servers/postgres.md
 public sealed class Notebook() : PostgresFixture(SqlMigration.FromSql("""
     CREATE ROLE notes_app;
     CREATE TABLE notes (tenant text);

@@ -5,7 +5,7 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Sweeps;
 
-#region docs/sweeps/crash-sweep.md
+#region docs/sweeps/sweeps.md
 [ObserveConnections]
 public sealed class Shop() : SystemFixture(
     new PostgresSpec { Name = "db" },
@@ -17,7 +17,7 @@ public sealed class CrashTests(Shop shop) : IClassFixture<Shop>
     [Fact]
     public async Task The_page_shows_the_points()
     {
-        #region docs/sweeps/crash-sweep.md
+        #region docs/sweeps/sweeps.md
         var points = await shop.SweepAsync(
             shop["web"],
             token => shop["web"].HttpClient.PostAsJsonAsync("/orders", new { Product = "tea", Quantity = 3 }, token));

@@ -74,7 +74,7 @@ public sealed class PayoutTests(Shop shop) : IClassFixture<Shop>
 }
 #endregion
 
-#region docs/reference/alternatives.md
+#region docs/start/migrating.md
 public sealed class CreditTests(Shop shop) : IClassFixture<Shop>
 {
     private readonly HttpClient _client = shop["web"].HttpClient;

@@ -5,7 +5,7 @@ using Npgsql;
 
 namespace Examples.Sweeps;
 
-#region docs/sweeps/races.md
+#region docs/sweeps/sweeps.md
 [ObserveConnections]
 public sealed class Bank() : PostgresFixture(SqlMigration.FromSql("""
     CREATE TABLE wallets (id int PRIMARY KEY, cents int NOT NULL);
@@ -30,7 +30,7 @@ public sealed class RaceTests(Bank bank) : IClassFixture<Bank>
     {
         var failure = await Assert.ThrowsAsync<SweepException>(async () =>
         {
-            #region docs/sweeps/races.md
+            #region docs/sweeps/sweeps.md
             await bank.SweepRacesAsync(async token =>
             {
                 var cents = (int?)await bank.ExecuteAsync("SELECT cents FROM wallets WHERE id = 1", token);
@@ -50,7 +50,7 @@ public sealed class LostResponseTests(Bank bank) : IClassFixture<Bank>
     {
         var failure = await Assert.ThrowsAsync<SweepException>(async () =>
         {
-            #region docs/sweeps/lost-responses.md
+            #region docs/sweeps/sweeps.md
             await bank.SweepLostResponsesAsync(async token =>
             {
                 const string Deposit = "UPDATE wallets SET cents = cents + 100 WHERE id = 1";
@@ -109,7 +109,7 @@ public sealed class CoverageTests(Bank bank) : IClassFixture<Bank>
     [Fact]
     public async Task The_page_shows_what_is_left_out()
     {
-        #region docs/sweeps/sweep-details.md
+        #region docs/sweeps/sweeps.md
         var result = await bank.SweepRacesAsync(
             async token =>
             {

@@ -8,11 +8,9 @@ public sealed class RunningExampleTests
     public static TheoryData<string> Pages =>
     [
         "README.md", "docs/fixes.md", "docs/start/migrating.md", "docs/start/concepts.md", "docs/faults/faults.md", .. Page.KitNames,
-        "docs/data/sharing.md", "docs/data/reset.md", "docs/data/sharing.md", "docs/data/migration-folders.md",
-        "docs/servers/arangodb.md", "docs/servers/cluster.md", "docs/servers/cluster.md", "docs/servers/applications.md",
-        "docs/servers/recipes.md", "docs/servers/postgres.md", "docs/data/recording-requests.md",
-        "docs/sweeps/tutorial.md", "docs/sweeps/sweeps.md", "docs/sweeps/sweeps.md", "docs/sweeps/sweeps.md",
-        "docs/sweeps/sweeps.md", "docs/sweeps/verdicts.md", "docs/sweeps/sweeps.md", "docs/start/migrating.md",
+        "docs/data/reset.md", "docs/data/sharing.md", "docs/data/migration-folders.md", "docs/data/recording-requests.md",
+        "docs/servers/arangodb.md", "docs/servers/cluster.md", "docs/servers/applications.md", "docs/servers/recipes.md",
+        "docs/sweeps/tutorial.md", "docs/sweeps/sweeps.md", "docs/sweeps/verdicts.md",
     ];
 
     [Theory]

@@ -7,7 +7,7 @@ internal sealed record VersionRange(string Name, string Oldest, string Newest)
 {
     public static IReadOnlyList<VersionRange> All { get; } =
     [
-        .. from line in File.ReadLines(Path.Combine(Checkout.Root, "docs", "reference", "versions.md"))
+        .. from line in File.ReadLines(Path.Combine(Checkout.Root, "docs", "reference", "platforms.md"))
            where line.StartsWith('|')
            let cells = line.Split('|').Select(cell => cell.Trim(' ', '`', '*')).ToList()
            where char.IsAsciiDigit(cells[2][0])

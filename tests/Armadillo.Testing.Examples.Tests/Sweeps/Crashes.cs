@@ -23,6 +23,6 @@ public sealed class CrashTests(Shop shop) : IClassFixture<Shop>
             token => shop["web"].HttpClient.PostAsJsonAsync("/orders", new { Product = "tea", Quantity = 3 }, token));
         #endregion
 
-        Manual.AssertShows("sweeps/crash-sweep.md", "The action happens", points.ToString()!);
+        Manual.AssertShows("sweeps/sweeps.md", "The action happens", points.ToString()!);
     }
 }

@@ -39,7 +39,7 @@ public sealed class RaceTests(Bank bank) : IClassFixture<Bank>
             #endregion
         });
 
-        Manual.AssertShows("sweeps/races.md", "Lost update of", failure.Message);
+        Manual.AssertShows("sweeps/sweeps.md", "Lost update of", failure.Message);
     }
 }
 
@@ -66,7 +66,7 @@ public sealed class LostResponseTests(Bank bank) : IClassFixture<Bank>
             #endregion
         });
 
-        Manual.AssertShows("sweeps/lost-responses.md", "Write to wallets", failure.Message);
+        Manual.AssertShows("sweeps/sweeps.md", "Write to wallets", failure.Message);
     }
 }
 
@@ -123,6 +123,6 @@ public sealed class CoverageTests(Bank bank) : IClassFixture<Bank>
         Assert.False(result.IsComplete);
         #endregion
 
-        Manual.AssertShows("sweeps/sweep-details.md", "The result equals", result.ToString());
+        Manual.AssertShows("sweeps/sweeps.md", "The result equals", result.ToString());
     }
 }

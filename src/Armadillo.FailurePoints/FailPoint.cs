@@ -7,6 +7,7 @@ namespace Armadillo.FailurePoints;
 /// Marks the places at which a test can make the application throw, wait or crash. They do nothing unless a test host has started the
 /// process or runs in it.
 /// </summary>
+/// <remarks>Under a test host, reaching a point costs one loopback request, whether or not the point is set.</remarks>
 public static class FailPoint
 {
     private const string Switch = "Armadillo.FailurePoints.IsSupported";

@@ -13,6 +13,11 @@ namespace Armadillo.Testing.RequestCapture;
 /// apart, as in <c>POST /orders [v2]</c>.
 /// </summary>
 /// <param name="services">The services of the application.</param>
+/// <remarks>
+/// Handlers that share a URL pattern get separate verdicts. The report names them by API version, host, Razor Pages handler or GraphQL
+/// mutation, as in <c>POST /orders [v2]</c>. For GraphQL, all mutations below one root field count as one route, and so do all persisted
+/// operations together.
+/// </remarks>
 internal sealed class EndpointNames(IServiceProvider services)
 {
     private const string AnyMethod = "*";

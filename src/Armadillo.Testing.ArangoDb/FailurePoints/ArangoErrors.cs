@@ -9,6 +9,11 @@ namespace Armadillo.Testing.RequestFailures;
 /// <remarks>
 /// A request that gets an error has no effect, and its stream transaction goes on. A query fails before its first write. In an array of
 /// documents, a conflict or a violated constraint fails only the selected ones, and the status is that of success.
+/// <para>
+/// The errors of ArangoDB's writes ignore requests with <c>x-arango-async</c>. The library cannot reproduce a conflict or a violated
+/// constraint in an ArangoDB import, in a request that uses <c>ignoreErrors</c> or <c>silent</c>, or in a request whose body is not plain
+/// JSON. It forwards such a request unchanged, and fails the test.
+/// </para>
 /// </remarks>
 /// <example><c>SetAsync(Requests.Writing("orders"), ArangoErrors.WriteConflict.Once())</c></example>
 public static class ArangoErrors

@@ -6,6 +6,18 @@ namespace Armadillo.Testing.ArangoDb;
 /// <summary>Base class of the ArangoDB fixtures. Use <see cref="SingleServerFixture"/>, <see cref="AgencyFixture"/> or <see cref="ClusterFixture"/>.</summary>
 /// <typeparam name="TSpec">The type of the spec that describes the servers.</typeparam>
 /// <typeparam name="TTopology">The running topology.</typeparam>
+/// <remarks>
+/// <para>
+/// Before the next test, every running coordinator knows the users, grants and databases of the baseline. After a test that has created a
+/// database, that can take one heartbeat, which is a second. The reset does not wait for a test's own <c>TestDatabase</c>, which other
+/// coordinators may list for that long. A coordinator that is down delays neither the reset nor the wait for an idle system.
+/// </para>
+/// <para>
+/// After a write to a collection with 1,000 seeded documents or more, the reset reads all its keys. Under a <c>WebFixture</c>, it removes
+/// the indexes and schemas that a test has declared with the kit's own <c>HttpClient</c>. They stay with TLS or compression, on a cluster,
+/// beside a second application in the test process, and once the application has used a client of the tests.
+/// </para>
+/// </remarks>
 public abstract class ArangoFixture<TSpec, TTopology> : TopologyFixture<TSpec>
     where TSpec : ArangoSpec, new()
     where TTopology : ArangoTopology

@@ -33,6 +33,18 @@ public static class Linearizability
     /// <param name="cancellationToken">Cancels the check.</param>
     /// <exception cref="ArgumentException">An operation ends before it starts, or a value is compared by reference.</exception>
     /// <exception cref="InvalidOperationException">The model changes a state instead of returning a new one.</exception>
+    /// <example>
+    /// <code>
+    /// var history = new History&lt;RegisterCommand, RegisterResult&gt;();
+    /// var write = history.Begin(client: 0, RegisterCommand.Write("color", "green"));
+    /// history.Succeed(write, RegisterResult.Applied);                   // or Fail, or Abandon for an unknown outcome
+    /// var read = history.Begin(client: 1, RegisterCommand.Read("color"));
+    /// history.Succeed(read, RegisterResult.Found("green"));
+    ///
+    /// CheckResult result = Linearizability.Check(history, Model.Register);
+    /// Assert.True(result.Verdict == Verdict.Valid, result.ToString());
+    /// </code>
+    /// </example>
     public static CheckResult Check<TState, TInput, TOutput>(
         IReadOnlyList<Operation<TInput, TOutput>> history,
         Model<TState, TInput, TOutput> model,

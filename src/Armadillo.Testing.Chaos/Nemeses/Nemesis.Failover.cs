@@ -16,6 +16,20 @@ public sealed partial class Nemesis
     /// How long the leader is cut off from the other servers before the failover, so that it can acknowledge writes that no other server
     /// has. This requires <c>[AllowLinkFaults]</c> and only one group of servers with a leader. At most a day. Default: no partition.
     /// </param>
+    /// <remarks>
+    /// With replicas of PostgreSQL, pass <c>PostgresServer.FailOverAsync</c>. When the fault ends, the original primary takes over the
+    /// promoted replica's data. <c>partitionFor</c> first cuts the primary off from the other servers, which exposes the commits that
+    /// asynchronous replication loses. Connect with <c>MultiHostConnectionString</c> and <c>Target Session Attributes=primary</c>. No
+    /// replica follows the promoted one during the fault. Servers in containers are not supported.
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// Task SurviveFailoversAsync(PostgresServer server, Workload workload) =&gt; Chaos.On(server.Topology)
+    ///     .With(Nemesis.Failover(server.FailOverAsync, partitionFor: TimeSpan.FromSeconds(1)))
+    ///     .Run(workload)
+    ///     .CheckAsync(TimeSpan.FromSeconds(30));
+    /// </code>
+    /// </example>
     public static Nemesis Failover(Func<CancellationToken, Task<IAsyncDisposable>> failOverAsync, TimeSpan partitionFor = default)
     {
         ArgumentNullException.ThrowIfNull(failOverAsync);

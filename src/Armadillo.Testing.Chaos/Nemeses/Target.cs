@@ -3,6 +3,11 @@ using Armadillo.Testing.Chaos.Nemeses;
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>Selects the servers that a fault affects. The servers are chosen again for each fault, from the seed of the run.</summary>
+/// <remarks>
+/// The leader is the server whose <c>Leader</c> condition holds, the primary of MongoDB or of replicated PostgreSQL, or the leader of
+/// ArangoDB's agency. A role is not a name: a <c>PostgresSpec</c> named <c>db</c> is <c>Target.Servers("db")</c> or
+/// <c>Target.Role("postgres")</c>.
+/// </remarks>
 public sealed class Target
 {
     private readonly string _description;

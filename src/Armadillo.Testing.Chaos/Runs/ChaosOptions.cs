@@ -3,6 +3,7 @@ namespace Armadillo.Testing.Chaos;
 /// <summary>
 /// The schedule and the limits of a chaos run. Timeouts are multiplied by the option TimeoutMultiplier; durations are not.
 /// </summary>
+/// <remarks>Restarts and recoveries add to the duration of a run.</remarks>
 public sealed record ChaosOptions
 {
     /// <summary>The seed of the schedule. Default: that of <c>ARMADILLO_CHAOS_SEED</c>, or else a random one.</summary>

@@ -56,6 +56,33 @@ public sealed partial class Workload
     /// </summary>
     /// <param name="add">Adds the given value to the named set. The name is new for each run.</param>
     /// <param name="read">Returns all values of the named set.</param>
+    /// <remarks>
+    /// <para>
+    /// If a driver or a load balancer chooses the server, the clients may all miss a damaged one. Pass the servers to <c>Set</c>, which
+    /// then reads from each of them.
+    /// </para>
+    /// <para>
+    /// The example tests a lock with a lease, which fails when its holder pauses for too long. Two instances with the role <c>web</c> take
+    /// the lock, read a list, and write it back with one more value. Two holders at the same time lose a value. Make <c>FaultDuration</c>
+    /// more than twice the lease, because the shortest fault lasts half as long. A suspension must hit the holder between its read and its
+    /// write, so put a short delay there and allow for many faults.
+    /// </para>
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// var holders = bank.Topology.GetInstancesByRole("web");
+    /// var guardedList = Workload.Set(
+    ///     add: async (client, set, value, token) =&gt;
+    ///         (await client.Pick(holders).HttpClient.PostAsync($"/lists/{set}/{value}", null, token)).EnsureSuccessStatusCode(),
+    ///     read: async (client, set, token) =&gt;
+    ///         (await client.Pick(holders).HttpClient.GetFromJsonAsync&lt;string[]&gt;($"/lists/{set}", token))!);
+    ///
+    /// await Chaos.On(bank.Topology)
+    ///     .With(Nemesis.Suspend(Target.One.Of("web")))
+    ///     .Run(guardedList)
+    ///     .CheckAsync(TimeSpan.FromMinutes(1), new ChaosOptions { FaultDuration = TimeSpan.FromSeconds(4) });
+    /// </code>
+    /// </example>
     public static Workload Set(
         Func<ChaosClient, string, string, CancellationToken, Task> add,
         Func<ChaosClient, string, CancellationToken, Task<IEnumerable<string>>> read)
@@ -137,6 +164,24 @@ public sealed partial class Workload
     /// an enum, a <see cref="RegisterCommand"/>, or an abstract type with a derived one for each kind.
     /// </param>
     /// <exception cref="ArgumentException">The model compares states or outputs by reference, or the kind is missing.</exception>
+    /// <remarks>
+    /// A model is an initial state and a step function, which returns the next state and the expected output. States must be immutable, and
+    /// the step function must accept every input in every state. The data must be in the initial state, so use <c>client.RunId</c> in its
+    /// names, or restore it in <c>Arrange</c>. This workload has no last reads.
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// var counter = Model.Create(0L, (long count, int amount) =&gt; (count + amount, count + amount)) with
+    /// {
+    ///     IsReadOnly = (amount, _) =&gt; amount == 0,
+    /// };
+    /// var workload = Workload.Linearizable(
+    ///     counter,
+    ///     next: client =&gt; client.Random.Next(3),
+    ///     invoke: (client, amount, token) =&gt; IncrementAsync(client.RunId, amount, token),
+    ///     kind: amount =&gt; amount == 0 ? "read" : "increment");
+    /// </code>
+    /// </example>
     public static Workload Linearizable<TState, TInput, TOutput>(
         Model<TState, TInput, TOutput> model,
         Func<ChaosClient, TInput> next,
@@ -167,6 +212,25 @@ public sealed partial class Workload
     /// </param>
     /// <param name="lastReads">The inputs that every client sends after the faults, until they succeed. Default: none.</param>
     /// <exception cref="ArgumentException">The kind is missing.</exception>
+    /// <remarks>
+    /// The checker also runs when a run ends early, so return <c>CheckResult.Unknown</c> if the reads that it needs are missing.
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// var tickets = Workload.Custom&lt;string, long&gt;(
+    ///     next: client =&gt; "draw",
+    ///     invoke: (client, input, token) =&gt; IncrementAsync(client.RunId, 1, token),
+    ///     kind: input =&gt; input,
+    ///     check: history =&gt;
+    ///     {
+    ///         var drawn = Enumerable.Range(0, history.Count).Where(index =&gt; history[index].Outcome == OperationOutcome.Succeeded);
+    ///         var twice = drawn.GroupBy(index =&gt; history[index].Output).FirstOrDefault(same =&gt; same.Count() &gt; 1);
+    ///         return twice is null
+    ///             ? CheckResult.Valid("All tickets are unique.")
+    ///             : CheckResult.Violated($"Ticket {twice.Key} was drawn twice.", history, [.. twice]);
+    ///     });
+    /// </code>
+    /// </example>
     public static Workload Custom<TInput, TOutput>(
         Func<ChaosClient, TInput> next,
         Func<ChaosClient, TInput, CancellationToken, Task<TOutput>> invoke,

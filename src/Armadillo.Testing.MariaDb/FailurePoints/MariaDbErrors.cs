@@ -11,6 +11,12 @@ namespace Armadillo.Testing.RequestFailures;
 /// An error undoes its statement and skips the rest of a batch. A deadlock, and any error at a commit, rolls back the whole transaction.
 /// The statement itself does not run, and so uses no value of <c>AUTO_INCREMENT</c>.
 /// See https://mariadb.com/kb/en/mariadb-error-code-reference/.
+/// <para>
+/// The library cannot reproduce the state after an error at a statement within a compound statement, or after a deadlock in an XA
+/// transaction. It forwards such a request unchanged, and fails the test. MariaDB and MySQL keep one connection for an administrator. While
+/// it is free, they refuse others after the login, as <c>TooManyConnections</c> does. Otherwise they refuse before it, as
+/// <c>TooManyConnectionsAtGreeting</c> does.
+/// </para>
 /// </remarks>
 /// <example><c>SetAsync(Requests.Writing("orders"), MariaDbErrors.Deadlock.Once())</c></example>
 public static class MariaDbErrors
@@ -26,7 +32,13 @@ public static class MariaDbErrors
     public static Fail LockWaitTimeout { get; } = Fail.With(LockTimeoutQuestion.Error);
 
     /// <summary>1290, <c>ER_OPTION_PREVENTS_STATEMENT</c>, as on a server with <c>read_only</c>. Writes and their commits get it.</summary>
-    /// <remarks>Outside of a transaction, a routine runs in a session that really is read-only, so the server decides.</remarks>
+    /// <remarks>
+    /// Outside of a transaction, a routine runs in a session that really is read-only, so the server decides.
+    /// <para>
+    /// These get the error although the server might allow them: a write to a temporary table; a routine within a transaction, or in a
+    /// batch with other writes. A routine's own handler sees error 1792 instead of 1290.
+    /// </para>
+    /// </remarks>
     public static Fail ReadOnly { get; } =
         Fail.With(new MariaDbError("read only", 1290, "HY000", DescribeReadOnly) { AffectsReads = false, IsReadOnly = true });
 

@@ -18,6 +18,12 @@ namespace Armadillo.Testing.MariaDb;
 /// for jobs that use a changed table, and undoes their results. It takes the slow path when an application keeps a changed table in use for
 /// 3 s, or when rows of the baseline were changed in a table above 64 MB. It needs <c>userstat</c> and the plugin
 /// <c>metadata_lock_info</c>, which the kit turns on.
+/// <para>MariaDB and MySQL compare a changed table as a whole, and in memory, unless it is an InnoDB table with a primary key.</para>
+/// <para>
+/// In MariaDB and MySQL, deleted rows still count in the scores of an InnoDB <c>FULLTEXT</c> index. The reset therefore rebuilds each
+/// written table that has one. It does not rebuild a table with more than 1,000 rows: the server estimates its rows from a random sample,
+/// so its scores differ even between two rebuilds.
+/// </para>
 /// </remarks>
 [ExclusiveAccess]
 public sealed class MariaDbServer : IRecordableResource

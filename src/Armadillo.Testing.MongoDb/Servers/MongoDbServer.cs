@@ -20,6 +20,15 @@ namespace Armadillo.Testing.MongoDb;
 /// discards the history, so an older snapshot session may fail. Set <c>minSnapshotHistoryWindowInSeconds</c> in <c>Settings</c>
 /// to prevent that.</description></item>
 /// </list>
+/// <para>
+/// MongoDB's change streams see the writes of the fast path. If an application gets such an event, the reset waits until the system is
+/// idle, and undoes the response too.
+/// </para>
+/// <para>
+/// The reset cannot prove that an object is a test's until a client with an <c>appName</c> has connected, or once the application has used
+/// a client of the tests. Neither can it with TLS or compression, on a set with several members, or beside a second application in the test
+/// process. A collection also stays if the application has added an index or a validator, or while a change stream is open.
+/// </para>
 /// </remarks>
 [ExclusiveAccess]
 public sealed class MongoDbServer : IRecordableResource

@@ -33,7 +33,15 @@ public static class PostgresErrors
         });
 
     /// <summary>25006, <c>read_only_sql_transaction</c>, as in a read-only session. Only writes get it.</summary>
-    /// <remarks>A function, a lock or <c>nextval</c> runs in a session that really is read-only, so the server decides.</remarks>
+    /// <remarks>
+    /// A function, a lock or <c>nextval</c> runs in a session that really is read-only, so the server decides.
+    /// <para>
+    /// These get the error although the server might allow them: a write to a temporary table; <c>EXPLAIN</c> of a write; <c>CALL</c> and
+    /// <c>DO</c> outside of a transaction; a function in a batch without a transaction, if an unselected write follows; a routine from a
+    /// client that sends Flush. A read-only session of PostgreSQL allows a few things that a replica refuses, such as <c>LOCK</c> and
+    /// <c>pg_notify</c>.
+    /// </para>
+    /// </remarks>
     public static Fail ReadOnly { get; } = Fail.With(new PostgresError("read only", "25006", DescribeRefusedWrite)
     {
         AffectsReads = false,
@@ -62,6 +70,7 @@ public static class PostgresErrors
     /// <summary>23505, <c>unique_violation</c>. Inserts and updates get it, and commits, as with a deferred constraint.</summary>
     /// <param name="constraint">The name of the constraint or index, which drivers show as <c>ConstraintName</c>.</param>
     /// <param name="detail">The detail, for example <c>Key (email)=(a@example.com) already exists.</c> Default: none.</param>
+    /// <remarks>The error gets the schema of its table from the server.</remarks>
     public static Fail UniqueViolation(string constraint, string? detail = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(constraint);

@@ -24,6 +24,38 @@ namespace Armadillo.Testing.Postgres;
 /// <c>heap</c>, each test gets a fresh topology. Tables that have become bloated through resets are compacted with <c>VACUUM FULL</c>,
 /// which briefly blocks readers.
 /// </para>
+/// <para>
+/// The connection of the reset has the role <c>armadillo_reset</c>, and stays open for 1 s after its last use. It counts against a
+/// <c>CONNECTION LIMIT</c> that a test sets, and delays a statement that drops, copies or renames the database. A test may terminate it,
+/// because the tests' user is a member of <c>pg_signal_backend</c>. After a test has terminated a session, the dead connection may be in
+/// any pool. The reset therefore closes the idle Npgsql connections of the test process, and restarts the dependent applications that run
+/// as processes.
+/// </para>
+/// <para>
+/// A crash empties <c>UNLOGGED</c> tables, and the reset fills them again. PostgreSQL compares a whole table once after <c>TRUNCATE</c>,
+/// <c>VACUUM FULL</c> or <c>CLUSTER</c>, and whenever a long transaction of an application has written to it. The slow path deletes the
+/// tablespaces of a test. If the baseline has one outside the data directory, it starts a fresh topology instead, which needs another
+/// location. To avoid both, run <c>SET allow_in_place_tablespaces = on</c>, and create the tablespace with <c>LOCATION ''</c>.
+/// </para>
+/// <para>
+/// An approximate index, such as pgvector's HNSW, counts deleted rows among its candidates. The reset therefore vacuums each written table
+/// that has an index type from an extension, or a GIN index under <c>gin_fuzzy_search_limit</c>. If an open transaction prevents that, or
+/// if the index of seeded rows was rebuilt, the slow path follows. Vacuuming a large table can take seconds. You can turn it off with
+/// <c>Postgres:VacuumLargeIndexes</c>, but a search may then return too few rows. Writes change the links of an HNSW graph, so a search
+/// with less than full recall can still choose other seeded neighbors. A <c>TestDatabase</c> always starts with an identical index.
+/// </para>
+/// <para>
+/// With <c>wal_level=logical</c>, consumers see the reset undo the test's changes: a <c>DELETE</c> for each added row, an <c>INSERT</c> for
+/// each deleted row, and both for an updated one. They get nothing for other rows, unless a table with duplicate rows must be reloaded to
+/// restore its order. A slot without a consumer is advanced past these changes and those of the test.
+/// </para>
+/// <para>
+/// A replication slot that a migration creates moves to the main database, without the migrations' changes and without <c>failover</c>. On
+/// an existing server it stays with the template, and is reported. A slot that is created before the baseline stays: a slow reset
+/// disconnects its consumer, and returns it to its position at the baseline, or on an existing server creates it again. The slow path
+/// removes a slot that a test creates in the main database. A slot in a <c>TestDatabase</c> is dropped after the test, and its consumer is
+/// disconnected. Parallel tests need different slot names.
+/// </para>
 /// </remarks>
 [ExclusiveAccess]
 public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
@@ -194,6 +226,15 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     /// <remarks>
     /// The replicas catch up first, unless the test has paused them, disturbed their links or stopped the primary. The other replicas do
     /// not follow the promoted one. The other methods of this object still act on the old primary, so create databases before the call.
+    /// <para>
+    /// It needs links. With <c>keepConnections</c>, writes on the old connections fail with 25006. The replica catches up first, unless a
+    /// fault covers its link. Writes that arrive during the call can be lost, as in production. To lose earlier ones, isolate the replica
+    /// beforehand. For a longer outage, kill the primary yourself and fail over later.
+    /// </para>
+    /// <para>
+    /// Connection faults and failure points follow the address, so keep applying them to the old primary. Its kill ends the points without
+    /// <c>AcrossRestarts()</c>. A further kill or a suspension needs the promoted replica, and <c>Fail.Crash</c> is refused.
+    /// </para>
     /// </remarks>
     /// <param name="keepConnections">
     /// Whether open connections stay on the old primary, where <c>default_transaction_read_only</c> makes their writes fail with 25006.

@@ -7,7 +7,13 @@ using Armadillo.Testing.RabbitMq.FailurePoints;
 namespace Armadillo.Testing.RequestFailures;
 
 /// <summary>The errors with which a failure point can make RabbitMQ fail.</summary>
-/// <remarks>The broker really closes the channel or ends the consumer, so it delivers their unacknowledged messages again.</remarks>
+/// <remarks>
+/// The broker really closes the channel or ends the consumer, so it delivers their unacknowledged messages again.
+/// <para>
+/// The library cannot reproduce a cancelled consumer on a channel with transactions, so it forwards the request unchanged, and fails the
+/// test.
+/// </para>
+/// </remarks>
 /// <example><c>SetAsync(Requests.Acknowledging("orders"), RabbitMqErrors.ConsumerTimeout.Once())</c></example>
 public static class RabbitMqErrors
 {
@@ -21,6 +27,10 @@ public static class RabbitMqErrors
     /// </summary>
     /// <remarks>
     /// RabbitMQ does that up to 4.2. A later version skips the test, because its timeout is a <see cref="ConsumerCancelled"/>.
+    /// <para>
+    /// Its classic queues never time out. Let the handler wait, for example for its token. An acknowledgement that is faster than the
+    /// broker does not throw, but has no effect. <c>AcknowledgementTimeout</c> skips the test on the same versions.
+    /// </para>
     /// </remarks>
     public static Fail ConsumerTimeout { get; } = Fail.With(new ClosingError("consumer timeout", 406, DescribeTimeout)
     {

@@ -24,6 +24,7 @@ namespace Armadillo.Testing.RabbitMq;
 /// automatically. A quorum queue reports these numbers every 200 ms, so one with consumers delays each reset until its next
 /// report.</description></item>
 /// </list>
+/// <para>The reset cannot prove that a queue or a binding is a test's with TLS, or beside a second application in the test process.</para>
 /// </remarks>
 [ExclusiveAccess]
 public sealed class RabbitMqServer : IDisposable, IRecordableResource

@@ -8,6 +8,17 @@ namespace Armadillo.Testing.RequestFailures;
 /// <remarks>
 /// The command does not run. An error within <c>MULTI</c> makes the <c>EXEC</c> fail, and one at the <c>EXEC</c> discards the transaction,
 /// so none of its commands runs. The server's own flags decide which commands get a named error, also within a script.
+/// <para>
+/// These get an error although the server might allow them: <c>FCALL</c>; a script that uses <c>pcall</c>, or whose text has not passed the
+/// proxy; any script if the server refuses <c>COMMAND</c>. The library cannot reproduce <c>ReadOnly</c> or <c>SaveFailed</c> for a script
+/// within <c>MULTI</c>, so it forwards the request unchanged, and fails the test. After <c>READONLY</c>, StackExchange.Redis refuses writes
+/// by itself until it has checked the role of the server again.
+/// </para>
+/// <para>
+/// With <c>Requests.Any</c>, Redis's <c>Loading</c> and <c>SaveFailed</c> also refuse pings, as a real server does, so a health check
+/// fails. The same holds for a <c>RedisErrors.Error</c> with the code <c>BUSY</c>, <c>LOADING</c>, <c>MASTERDOWN</c> or <c>MISCONF</c>. Set
+/// the points for logins, pings and subscriptions on the server's instance, because they name no database.
+/// </para>
 /// </remarks>
 /// <example><c>SetAsync(Requests.Writing("cart:*"), RedisErrors.ReadOnly)</c></example>
 public static class RedisErrors

@@ -7,6 +7,25 @@ using Armadillo.Testing.Redis.Replication;
 namespace Armadillo.Testing.Redis;
 
 /// <summary>A running Redis server. The server is reset to its baseline after each test that asks for it.</summary>
+/// <remarks>
+/// <para>
+/// A subscriber to keyspace notifications sees a <c>restore</c> event for each key that the reset writes, even if the test has not touched
+/// it. Keys that the reset removes cause a <c>del</c> event, or none if it uses <c>FLUSHALL</c>.
+/// </para>
+/// <para>
+/// The reset saves the baseline again if the test has replaced the snapshot, if the baseline has keys that expire, and otherwise every 30
+/// s. A server that is killed therefore never comes back with the keys of an earlier test.
+/// </para>
+/// <para>
+/// From 1,000 keys in the baseline, the fast path restores only the keys that were written, the streams, and the keys that expire. Two
+/// connections stay open to track those writes. After commands such as <c>FLUSHALL</c>, with replicas, before Redis 7 and on an existing
+/// server, all keys are written again.
+/// </para>
+/// <para>
+/// After a test, a blocking command of a test, such as <c>BLPOP</c>, returns as after its timeout, unless an application runs in the test
+/// process.
+/// </para>
+/// </remarks>
 [ExclusiveAccess]
 public sealed class RedisServer : IRecordableResource
 {
@@ -102,6 +121,15 @@ public sealed class RedisServer : IRecordableResource
     /// <remarks>
     /// The replica catches up first, unless the test has disturbed its link or stopped the primary. The other methods of this object still
     /// act on the old primary.
+    /// <para>
+    /// It needs links. With <c>keepConnections</c>, writes on the old connections fail with <c>READONLY</c>. The replica catches up first,
+    /// unless a fault covers its link. Writes that arrive during the call can be lost, as in production. To lose earlier ones, isolate the
+    /// replica beforehand. For a longer outage, kill the primary yourself and fail over later.
+    /// </para>
+    /// <para>
+    /// Connection faults and failure points follow the address, so keep applying them to the old primary. Its kill ends the points without
+    /// <c>AcrossRestarts()</c>. A further kill or a suspension needs the promoted replica, and <c>Fail.Crash</c> is refused.
+    /// </para>
     /// </remarks>
     /// <param name="keepConnections">
     /// Whether open connections stay on the old primary, which becomes a replica and refuses their writes with <c>READONLY</c>. By default,

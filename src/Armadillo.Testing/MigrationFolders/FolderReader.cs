@@ -4,6 +4,11 @@ using Armadillo.Testing.MigrationFolders.Tools;
 namespace Armadillo.Testing.MigrationFolders;
 
 /// <summary>Turns a folder into migrations: lists its files, finds the tool, and lets the tool's rules settle each file.</summary>
+/// <remarks>
+/// The rules of the tool classify each file as run, skipped, refused or in doubt, and <c>UnsettledFiles</c> classifies those that the tool
+/// does not know. For a doubt, <c>OtherReadings</c> reads the folder again with each fitting tool, so the error offers only lines that are
+/// accepted. The rules are part of the identity of each migration, so they also affect the sharing of servers and the migration cache.
+/// </remarks>
 internal static class FolderReader
 {
     /// <param name="path">The folder. A relative path starts at the directory of the test assembly.</param>

@@ -55,6 +55,34 @@ public sealed class SqlMigration
     /// <remarks>
     /// A folder that tools would read in different ways is refused, such as one with a <c>seed.sql</c> beside Flyway's migrations. The
     /// message then has the call of <see cref="FromTool"/> that decides.
+    /// <para>
+    /// A folder identifies its tool beyond doubt if it has marker comments such as <c>-- +goose Up</c>, Prisma's
+    /// <c>migration_lock.toml</c>, Postgrator's file names, the name <c>docker-entrypoint-initdb.d</c>, or Flyway's callbacks,
+    /// configuration file, or baseline, undo or Java migrations. Documentation, hidden files, down migrations and project files such as
+    /// <c>embed.go</c> or <c>knexfile.js</c> raise no doubt. Nor do the files that the tool ignores in a subfolder with a name such as
+    /// <c>archive</c>, <c>seeds</c> or <c>test</c>.
+    /// </para>
+    /// <para>
+    /// If the migrations of a spec list both a folder and one of its subfolders, each file of the subfolder runs only once, at the
+    /// subfolder's position in that list.
+    /// </para>
+    /// <para>
+    /// If the rest of a line that begins with <c>-- Down migration</c> and its place in the file do not show whether it begins a down
+    /// section, the start fails, also for <c>FromFile</c>. Mark the sections with <c>-- Up Migration</c> and <c>-- Down Migration</c> and
+    /// no further words, begin the comment with other words, or name the tool. A placeholder in a comment needs no value.
+    /// </para>
+    /// <para>
+    /// Consecutive files share one client where that makes no difference. On PostgreSQL, each file starts its own <c>psql</c>, which is
+    /// much slower, after a migration from code, a file with includes, or a function that defines a custom setting.
+    /// </para>
+    /// <para>
+    /// On PostgreSQL, a file for DbUp or a plain numbered one is wrapped in a transaction only if it needs one. A <c>SET LOCAL</c> does not
+    /// count if it sets a timeout, <c>work_mem</c>, <c>maintenance_work_mem</c>, <c>client_min_messages</c> or <c>synchronous_commit</c>.
+    /// The same rule applies to a file with the comment <c>-- evolve-tx-off</c>, unless you name the tool.
+    /// </para>
+    /// <para>
+    /// If PostgreSQL rejects a file because of the added transaction, the start fails with the line that runs the file without one.
+    /// </para>
     /// </remarks>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
     /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>

@@ -71,6 +71,12 @@ public sealed class ArmadilloOptions
     /// The part of the routes and pairs that <see cref="Sweep"/> is limited to, such as <c>2/4</c> for the second of four CI jobs.
     /// Default: all.
     /// </summary>
+    /// <remarks>
+    /// Routes are assigned by a hash of their names, so the shares are only roughly equal. All methods and variants of one URL pattern stay
+    /// in one shard, and a pair goes to the shard of one of its routes. A shard that gets no route passes, unless the whole suite has no
+    /// writing request. Findings with one cause are joined only within a shard. If the <c>*</c> of an entry matches routes of several
+    /// shards, only a run without shards can tell that the entry is obsolete.
+    /// </remarks>
     public string? SweepShard { get; set; }
 
     /// <summary>

@@ -5,6 +5,10 @@ using Armadillo.Testing.Workspaces;
 namespace Armadillo.Testing;
 
 /// <summary>The directory of one topology. It is owned by the process that holds the lock on its owner file.</summary>
+/// <remarks>
+/// The directory is named <c>armadillo-NAME-DATE-…</c>, and lies in the system's temporary directory by default. Other users cannot read
+/// it.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Workspace
 {

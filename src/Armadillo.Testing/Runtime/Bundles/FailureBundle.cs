@@ -10,6 +10,10 @@ namespace Armadillo.Testing.Bundles;
 /// Everything known about one failed test in one file: a page that opens offline, the log files, the events, and files for Perfetto and the Aspire
 /// dashboard. Unless it is a full one, it contains no secrets or core files, and of the data only the rows that the test has changed.
 /// </summary>
+/// <remarks>
+/// HTTP requests to the servers get a <c>traceparent</c> header, so that they can be recorded. The kept directory has the complete logs and
+/// the events of all tests.
+/// </remarks>
 internal static class FailureBundle
 {
     private const long MaxTotalLogBytes = 20 * 1024 * 1024;

@@ -45,7 +45,10 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
     public abstract Task<int> CountHitsAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Returns the statements that have hit a point at requests so far, with the responses that their clients got.</summary>
-    /// <remarks>A point keeps up to 10,000 statements or 16 MiB. Beyond that, using the result fails.</remarks>
+    /// <remarks>
+    /// A point keeps up to 10,000 statements or 16 MiB. Beyond that, using the result fails.
+    /// <para>Each hit is also on the timeline of the failure bundle.</para>
+    /// </remarks>
     /// <exception cref="NotSupportedException">It is a named point.</exception>
     public virtual RequestRecording GetHitRequests() =>
         throw new NotSupportedException($"The {this} is a named point, which has no requests. Call {nameof(CountHitsAsync)} instead.");

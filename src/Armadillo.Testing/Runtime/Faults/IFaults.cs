@@ -62,6 +62,14 @@ public interface IFaults
     /// <exception cref="ArgumentException">A side is empty, an instance is on both sides, or belongs to another topology.</exception>
     /// <exception cref="TestSkippedException">An instance is external.</exception>
     /// <exception cref="InvalidOperationException">The topology was started without link faults, or has stopped.</exception>
+    /// <remarks>
+    /// <para>New connections between the separated instances appear to open, but their data is held until the test ends the fault.</para>
+    /// <para>
+    /// The test fails if two instances bypass their link, but that check needs Linux, and can miss short connections. It also fails if the
+    /// instances have never connected to each other, unless the fault has <c>AllowNoEffect()</c>. If they are only silent during the fault,
+    /// the output says so.
+    /// </para>
+    /// </remarks>
     Task<Fault> PartitionAsync(IEnumerable<Instance> one, IEnumerable<Instance> other, CancellationToken cancellationToken = default);
 
     /// <summary>Cuts every link between an instance and all others, both ways.</summary>

@@ -17,6 +17,10 @@ namespace Armadillo.Testing.Idle;
 /// <c>Hosts</c> learns of applications in the test process from the diagnostic events of the generic host, and follows their threads
 /// through an <c>AsyncLocal</c>, because the CPU time of the process would also count other tests.
 /// </para>
+/// <para>
+/// It reads an <c>ActivityProbe</c> for each server and application every 25 ms, and <c>ActivityHistory</c> decides whether the system is
+/// idle.
+/// </para>
 /// </remarks>
 internal static class IdleWatch
 {

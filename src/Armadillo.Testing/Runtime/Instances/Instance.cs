@@ -154,6 +154,10 @@ public sealed class Instance : IInstanceInfo
 
     /// <summary>Measures the running server's usage of memory, CPU, threads, file descriptors, disks, sockets and the network.</summary>
     /// <returns>The usage, or <see langword="null"/> if the instance is external or not running.</returns>
+    /// <remarks>
+    /// <c>Subtract</c> gives the difference between two measurements. For a process, <c>BytesSent</c> and <c>BytesReceived</c> are lower
+    /// bounds.
+    /// </remarks>
     public Task<ProcessUsage?> MeasureAsync(CancellationToken cancellationToken = default) => MeasureAsync(withSockets: true, cancellationToken);
 
     /// <summary>Runs the <see cref="InstanceSpec.Questions"/> of another spec for this instance, as a start does.</summary>

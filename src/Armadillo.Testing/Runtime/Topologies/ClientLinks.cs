@@ -10,6 +10,7 @@ namespace Armadillo.Testing.Topologies;
 /// <remarks>
 /// A link whose port is in the plan opens at the start, and every client gets its address. Any other opens for the first failure point,
 /// and only the clients of the kit find it.
+/// <para>They serve only failure points. The plan gives out their addresses if a test class asks for the kit's failure points.</para>
 /// </remarks>
 internal sealed class ClientLinks(TopologyParts parts) : IAsyncDisposable
 {

@@ -3,6 +3,10 @@ using System.Text;
 namespace Armadillo.Testing.Topologies;
 
 /// <summary>Decides whether anything depends on the shutdown of a server whose data is about to be deleted.</summary>
+/// <remarks>
+/// When a topology ends, RabbitMQ and an installed MariaDB or MySQL are killed, because their data is deleted anyway. They still shut down
+/// gracefully if they were built with a sanitizer or for coverage, if they run under a wrapper, or if their directory is kept.
+/// </remarks>
 internal static class ShutdownNeed
 {
     /// <summary>Names in the executables of sanitizer and coverage builds, which write their results when they exit.</summary>

@@ -8,6 +8,18 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="point">The point.</param>
 /// <param name="effects">The recorded effects.</param>
 /// <param name="recoveryTimeout">How long the test allows for a recovery.</param>
+/// <remarks>
+/// <para>
+/// The sweep checks the result when the system is idle, the consumers have subscribed again, and every poll has run once. If the system
+/// does not become idle, the sweep fails. If only a consumer or a poll is late, the summary says so.
+/// </para>
+/// <para>
+/// A job scheduler resumes interrupted work only when a lease has expired, and the system looks idle until then. So if recorded effects are
+/// missing, the sweep waits for them for <c>RecoveryTimeout</c>, but at least 10 s. It waits for the effects of the request itself only if
+/// the application polls a server. If background work had begun before the failure and none of its remaining effects follows, the sweep
+/// fails. The summary names the other effects that never came.
+/// </para>
+/// </remarks>
 internal sealed class FailureScheduler(
     EffectSetting setting, SweepPoint point, IReadOnlyList<RecordedEffect> effects, TimeSpan recoveryTimeout) : EffectScheduler(setting)
 {

@@ -50,6 +50,23 @@ internal sealed record RecordedEffect(EffectId Id, RequestPattern Pattern)
 /// <param name="Id">Its name, as <c>Only</c> takes it.</param>
 /// <param name="After">The effect that has just happened; null for a point that only lacks effects.</param>
 /// <param name="Without">The effects that never arrive.</param>
+/// <remarks>
+/// <para>
+/// Each effect gets an <c>after</c> point. Reads, polls that find nothing, and statements inside an open transaction are not effects.
+/// Neither is a <c>createIndexes</c> or <c>CREATE … IF NOT EXISTS</c> that has created nothing on MongoDB or PostgreSQL. A request that the
+/// library cannot classify counts as an effect.
+/// </para>
+/// <para>
+/// An <c>after</c> point also covers a crash before the next effect. So a crash sweep adds a <c>without</c> point only for the first
+/// effect, for an effect that follows the response to the caller, and for one that runs in parallel with another. A command that waits for
+/// data, such as Redis's <c>BLPOP</c>, gets no such point. At a <c>without</c> point, the sweep holds the effect back, and kills the
+/// application when it has done all that it can without that effect.
+/// </para>
+/// <para>
+/// Of four or more equal parallel effects, only a few get points in a crash sweep. Routine background writes, such as the renewal of a
+/// lease, get none.
+/// </para>
+/// </remarks>
 internal sealed record SweepPoint(string Id, EffectId? After, IReadOnlyList<EffectId> Without)
 {
     /// <summary>So many equal effects that overlap are a series, which gets a few points as a whole.</summary>

@@ -10,6 +10,34 @@ namespace Armadillo.Testing.Sweeps;
 /// <summary>The fakes of one application. Its tests get them as they are, and the application gets proxies that report the calls.</summary>
 /// <param name="code">Tells the tests from the application.</param>
 /// <param name="replayed">Gets the fakes that replays call.</param>
+/// <remarks>
+/// <para>
+/// A fake is a service in the default container of .NET whose interface the tests implement, by hand or with a mocking library. Interfaces
+/// of .NET itself and of logging libraries do not count, except for <c>IEmailSender</c> of ASP.NET Core Identity.
+/// </para>
+/// <para>
+/// Calls to methods that return <c>void</c>, <c>Task</c> or <c>ValueTask</c> are compared with their arguments. So are calls to a method
+/// with a result, if the fake is written by hand and records the call in a list field. Any other method with a result is taken for a query.
+/// A missing call is tolerated as <c>UnsentCall</c> if the caller got an error and the method was not called at all.
+/// </para>
+/// <para>
+/// A route is <c>partly swept</c> if its calls come from background work, if they pass a stream, a lazy sequence or a delegate, or if they
+/// may be undoing a failure, as a refund does. The same holds for a call before the first write if that write fails, because the sweep
+/// cannot tell whether the call matters. A charge without its booking would be a bug, but a permission check would not.
+/// </para>
+/// <para>
+/// Some fakes get no proxy, because a proxy could break the suite, and the routes that use them are partly swept. These are a fake that the
+/// application may cast to another of its interfaces; a fake that is injected into code of the test project that may cast it, such as a
+/// decorator, a controller or an endpoint; a disposable singleton; and an open generic type. The library cannot see which requests use the
+/// last two, so all routes of the application are then partly swept.
+/// </para>
+/// <para>
+/// The report cannot tell that it misses some calls from a singleton that a test has resolved first, as with
+/// <c>factory.Services.GetRequiredService&lt;Billing&gt;()</c>. If <c>Billing</c> gets the fake only through another service, or is an open
+/// generic type, it may keep the fake without a proxy.
+/// </para>
+/// <para>Replays find each fake as the test left it.</para>
+/// </remarks>
 internal sealed class ApplicationFakes(TestCode code, ReplayedFakes replayed)
 {
     private const string Purpose = "watch the calls to a fake";

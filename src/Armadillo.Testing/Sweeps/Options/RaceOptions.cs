@@ -4,6 +4,21 @@ using Armadillo.Testing.Adapters;
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>How a race sweep runs.</summary>
+/// <remarks>
+/// <para>
+/// <c>SweepRacesAsync</c> takes one action, two different actions, or a list of two to five. They may use one application or several
+/// instances of it. In reports, the actions are A, B, C and so on. Statements that A sends in parallel, and consumers of its messages, are
+/// <c>A2</c>, <c>A3</c> and so on. A background job that polls is <c>J1</c>.
+/// </para>
+/// <para>
+/// StackExchange.Redis allows fewer orders. It sends all commands over one connection. So while the sweep holds a command of one action,
+/// another action can run only one command.
+/// </para>
+/// <para>
+/// An action that does not return within a minute fails the sweep. In the remaining runs, the limit is three times the duration of the
+/// slowest action, but at least 10 s.
+/// </para>
+/// </remarks>
 public sealed partial record RaceOptions
 {
     internal const string FreeRunsName = "free runs";

@@ -3,6 +3,16 @@ using Armadillo.Testing.Adapters;
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>How a sweep runs.</summary>
+/// <remarks>
+/// <para>
+/// The name of a point says where it fails. <c>after X, without Y and Z</c> is the moment when one of several parallel effects has reached
+/// its server, and the others never do. In <c>without COMMIT (UPDATE accounts)</c>, the parentheses name what the transaction has written.
+/// </para>
+/// <para>
+/// An action that does not return within a minute fails the sweep. In the remaining runs, the limit is three times the duration of the
+/// slowest action, but at least 10 s.
+/// </para>
+/// </remarks>
 public sealed record SweepOptions
 {
     /// <summary>Creates what the action needs, after each reset. Its calls are not swept. Default: nothing.</summary>
@@ -19,6 +29,10 @@ public sealed record SweepOptions
     /// A wrong result is checked again for this long after the system has become idle, and for 1 s once a point has failed. If the result
     /// is right but recorded effects are missing, a crash sweep waits for them for this long, at least 10 s. It does not wait for the
     /// effects of the request itself unless the application polls a server.
+    /// <para>
+    /// If the caller got a success although a connection broke, the sweep waits for a retry for <c>RecoveryTimeout</c>, but at least 5 s.
+    /// Its summary says if none came.
+    /// </para>
     /// </remarks>
     public TimeSpan RecoveryTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -29,6 +43,7 @@ public sealed record SweepOptions
     public IReadOnlyList<ITopologyFixture> OtherFixtures { get; init; } = [];
 
     /// <summary>The only point to try, as a failed sweep names it, for example <c>after INSERT orders</c>. Default: all.</summary>
+    /// <remarks>An unknown name fails the sweep, which lists the points.</remarks>
     public string? Only { get; init; }
 
     /// <summary>Whether the sweep ends at the first point that breaks the invariant. Default: no.</summary>
@@ -54,7 +69,10 @@ public sealed record SweepOptions
     /// <c>audit</c> and <c>outbox.attempts</c>. <c>options[name=cron]</c> is a row by its key, <c>response.NAME</c> is a field of the
     /// responses, <c>POST /search</c> is a call, and <c>*</c> stands for any text. Default: nothing.
     /// </summary>
-    /// <remarks>It also accepts the blind spots and other gaps that fail a sweep. The message of that failure has the entries.</remarks>
+    /// <remarks>
+    /// It also accepts the blind spots and other gaps that fail a sweep. The message of that failure has the entries.
+    /// <para>Those entries also work when an invariant decides alone.</para>
+    /// </remarks>
     public IReadOnlyList<string> Ignore { get; init; } = [];
 
     /// <summary>The levels of findings that do not fail a sweep without an invariant. Its summary lists them. Default: none.</summary>

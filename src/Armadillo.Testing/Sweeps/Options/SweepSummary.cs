@@ -7,6 +7,7 @@ namespace Armadillo.Testing.FailurePoints;
 /// What a sweep that has passed has compared, masked, accepted and left out. As a list, it has the points that were tried, or the orders of
 /// a race sweep.
 /// </summary>
+/// <remarks><c>NotCovered</c> does not include a missing effect or retry, which is reported under <c>Decided by a timer</c>.</remarks>
 public sealed class SweepSummary : IReadOnlyList<string>
 {
     internal SweepSummary()

@@ -4,6 +4,17 @@ namespace Armadillo.Testing.Sweeps.Races;
 /// One run of a race: follows a plan step by step, and then lets each actor go on for as long as it can. <see cref="StepChooser"/> says
 /// whose step is next, and this class takes it.
 /// </summary>
+/// <remarks>
+/// <para>
+/// The race sweep releases one request at a time. If an action waits for a lock in a server, the sweep lets another action continue. It
+/// cannot see a lock in the application, so it assumes one after a period of silence, and lists that guess under <c>Decided by a timer</c>.
+/// </para>
+/// <para>
+/// A timeout that the sweep's own delay has caused in the application is not a finding. An order does not count if the actions repeatedly
+/// deviate from it, or if no action can take a step for 30 s. The summary mentions all these cases. A serial order waits until the
+/// background jobs are held at their polls, but for at most 1 s if a job never stops sending.
+/// </para>
+/// </remarks>
 internal sealed class RaceScheduler : Scheduler
 {
     /// <summary>An action that takes so many steps is in a loop that only the sweep keeps it in.</summary>

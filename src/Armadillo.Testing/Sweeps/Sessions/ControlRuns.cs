@@ -11,6 +11,14 @@ namespace Armadillo.Testing.Sweeps;
 /// There are four sorts of further controls. More runs of the same order find a value that changes only now and then. A run that waits
 /// longer finds late work. Runs with a restart find what the application writes at every start. A run without the action finds the rows
 /// that the idle application changes.
+/// <para>
+/// A sweep begins with two reference runs of each serial order. When a disturbed run differs from them, the sweep makes further reference
+/// runs, for example with a longer wait or with a restart. If one of those shows the same difference, there is no finding.
+/// </para>
+/// <para>
+/// The serial orders of a race sweep are reference runs too. They can cause a finding only if a background job or several parallel requests
+/// of one action take part.
+/// </para>
 /// </remarks>
 /// <param name="session">The sweep.</param>
 /// <param name="verdict">Gets their results.</param>

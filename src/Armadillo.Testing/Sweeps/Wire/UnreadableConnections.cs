@@ -3,6 +3,19 @@ using Armadillo.Testing.Links;
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>What a race sweep knows about the connections that it cannot read. It lives on the loop of the links.</summary>
+/// <remarks>
+/// <para>
+/// The traffic is divided into turns: a turn is everything that the client sends until the server responds. Each turn is one step of a
+/// race, and one point of the other sweeps.
+/// </para>
+/// <para>
+/// A turn that has the size of a routine poll is not held in a race. It becomes a point only if it follows another turn of the action on
+/// the same connection.
+/// </para>
+/// <para>A message broker also sends without being asked, so a race sweep tests its traffic only in the free runs.</para>
+/// <para>If the action opens a connection in every run, the turns of the handshake become points too.</para>
+/// <para>The sweep is slower. Most points take two runs, and it takes a second to notice that a step is waiting for a lock.</para>
+/// </remarks>
 internal sealed class UnreadableConnections
 {
     /// <summary>The turns after which a client has closed its connection without waiting for a response.</summary>

@@ -14,6 +14,10 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="links">The links.</param>
 /// <param name="clients">Tells who sends a request.</param>
 /// <param name="probedServers">The servers that can be asked about locks.</param>
+/// <remarks>
+/// A sweep over several fixtures has one <c>WireDriver</c>. For its duration, a <c>SharedLinkThread</c> serves the loops of all their
+/// topologies, so the scheduler still needs no locks.
+/// </remarks>
 internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnlySet<string> probedServers) : IWireGate, IDisposable
 {
     /// <summary>Applications follow no injected clock.</summary>

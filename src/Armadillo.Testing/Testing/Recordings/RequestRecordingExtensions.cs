@@ -11,6 +11,13 @@ public static class RequestRecordingExtensions
     /// <remarks>
     /// The queries with which a driver connects are left out, and so are the library's own. So is the background work of an application in
     /// the test process, if its driver traces commands.
+    /// <para>A query of <c>pg_type</c> that the test itself sends stays in if its caller is known.</para>
+    /// <para>
+    /// A client may return before it has sent a fire-and-forget command or an unconfirmed publish. For Redis and RabbitMQ, the recording
+    /// waits before and after the action until no request has arrived for 50 ms. On Linux, it also gives each busy thread of the test
+    /// process 50 ms of CPU time. It misses what a timer or a longer computation sends later, and fails if the action leaves clients that
+    /// never pause.
+    /// </para>
     /// </remarks>
     /// <example>
     /// <code>

@@ -9,6 +9,11 @@ namespace Armadillo.Testing.TestBeds;
 
 /// <summary>Remembers the failed starts of a run, so that equal fixtures fail at once, with the first cause and its bundle.</summary>
 /// <param name="warnOnce">Shows a warning once in the run.</param>
+/// <remarks>
+/// With an adapter, equal fixtures fail at once with the exception of the first failed start. But a start that may have failed by bad luck,
+/// such as a timeout, is tried up to three times in a row. An application that fails to start fails its tests, and one further class tries
+/// its own start.
+/// </remarks>
 internal sealed partial class FailedStarts(Action<string> warnOnce)
 {
     /// <summary>How many starts in a row may fail by what looks like bad luck.</summary>

@@ -8,6 +8,19 @@ namespace Armadillo.Testing.CallSites;
 /// <summary>Ties the requests on the links to the lines in the test process that have sent them, until it is disposed.</summary>
 /// <param name="findsLines">False when it only matters for which HTTP request they were sent.</param>
 /// <param name="action">The action whose requests are to be told from others; null for none.</param>
+/// <remarks>
+/// <para>
+/// It listens to the tracing of the driver, which costs time for each statement only while it runs. The line is left out for
+/// StackExchange.Redis, RabbitMQ.Client and MySql.Data; for a commit or rollback of Npgsql without EF Core, and for the rollback at the end
+/// of a <c>using</c> block; when the driver first had to wait, for example for a full connection pool; for simultaneous HTTP calls to the
+/// same URL from different source lines; and in a Release build, for most statements that are not awaited.
+/// </para>
+/// <para>
+/// When a repository class sends the statement, the finding also shows the line of the handler that called it. That line may be missing if
+/// the repository awaits something else before its first statement, if the handler does not await the call at once, or if the handler is in
+/// a test class.
+/// </para>
+/// </remarks>
 internal sealed class CallSiteTracker(bool findsLines = true, WatchedAction? action = null) : IDisposable
 {
     private readonly SiteSource _sites = new(findsLines, action);

@@ -6,6 +6,12 @@ namespace Armadillo.Testing.Links;
 /// Knows which objects of the servers only tests have declared. A link sees each declaration but not its sender, so hooks announce in whose
 /// execution context it is sent. A test may call the code of an application, so the client must also prove to be a test's.
 /// </summary>
+/// <remarks>
+/// <c>SenderAnnouncements</c> tells the link's <c>Declarations</c> whether a connection or request comes from a test's execution context.
+/// That is no proof, because a test can call the application's code, so <c>Declarations</c> needs evidence about the client too: the
+/// <c>appName</c> in MongoDB's handshake, a RabbitMQ connection that its client closes before the reset, or a header from the ArangoDB
+/// kit's own client. It decides at the reset, and an object whose creator is unknown stays.
+/// </remarks>
 internal sealed class Declarations
 {
     /// <summary>Stands for a new connection among the names of requests.</summary>

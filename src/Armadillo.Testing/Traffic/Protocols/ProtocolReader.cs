@@ -7,6 +7,30 @@ namespace Armadillo.Testing.Protocols;
 /// <remarks>
 /// A reader that cannot follow a connection, for example because it switches to TLS, throws an <see cref="InvalidDataException"/> with the
 /// reason. The connection keeps working, and a crash sweep treats everything that the client sends from then on as an effect.
+/// <para>
+/// A reader of SQL creates an <c>SqlConversation</c> with its <c>SqlDialect</c>, and passes each text to <c>AddStatements</c>, or with its
+/// parameters to <c>AddPreparedStatements</c>, which makes the statements. One of HTTP derives from <c>HttpWireProtocol</c>, and returns a
+/// request with <c>ReadStatements</c> from <c>Describe</c>; <c>DescribeResponse</c> can read the response. Any other sets
+/// <c>ReadStatements</c> on each request.
+/// </para>
+/// <para>
+/// <c>ReadStatements</c> is called only when the details are needed, so give it a copy of what the client has sent. It returns a
+/// <c>RequestStatement</c> for each command, with a <c>TableAccess</c> for each table or group of keys. For example, <c>put prices/tea
+/// 5</c> is a <c>Write</c> with an <c>Overwrite</c> of <c>prices</c>, whose condition is <c>key</c> = <c>prices/tea</c>. Leave out what the
+/// reader does not know, because the defaults mean unknown. Without <c>ReadStatements</c>, the library guesses the statements from the
+/// <c>Text</c> of a request.
+/// </para>
+/// <para>
+/// Give a response its <c>ErrorCode</c>, <c>RowCount</c> and <c>Number</c>. If transactions outlive connections, set <c>TransactionId</c>
+/// on their requests and on the response to the begin, and pass the same id to <c>ActivitySample.AddOpenTransaction</c>. Declare what the
+/// server generates in <c>RecordTable.SequenceField</c>, <c>RecordTable.KeyPrefix</c> and <c>RecordReader.FindRevisions</c>.
+/// </para>
+/// <para>
+/// A reader decides at once what the scheduler needs: the type of a request, its name, its footprint (the tables that it reads and writes)
+/// and its role in a transaction. The <c>Statements</c>, with their tables, filters and values, are read from what the client has sent when
+/// something first asks for them. The <c>Text</c> of a request is for reports and may be cut, so no rule parses it. Like all text in a
+/// report, it is scanned only for secrets. For a reader that provides no statements, <c>PrintedRequests</c> guesses them from that text.
+/// </para>
 /// </remarks>
 public abstract class ProtocolReader
 {

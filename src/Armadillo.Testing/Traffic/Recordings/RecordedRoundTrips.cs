@@ -3,7 +3,14 @@ using Armadillo.Testing.RequestFailures;
 namespace Armadillo.Testing.Recordings;
 
 /// <summary>Counts a recording by round trips, so that a batch or a pipeline counts once. Get one from <c>ByRoundTrip</c>.</summary>
-/// <remarks>The commands of a client that pipelines can be counted only with <see cref="RecordingOptions.DetectPipelining"/>.</remarks>
+/// <remarks>
+/// The commands of a client that pipelines can be counted only with <see cref="RecordingOptions.DetectPipelining"/>.
+/// <para>
+/// Statements share a round trip if the client sends them on one connection without waiting for a response. Each message to RabbitMQ counts
+/// as one. A local Redis server may respond before a pipeline is complete, so the option holds each response until the test process is
+/// idle, for at most a second. A pipeline of another process may still count as several round trips.
+/// </para>
+/// </remarks>
 public sealed class RecordedRoundTrips
 {
     private readonly RecordingCounter _counter;

@@ -6,6 +6,16 @@ namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>The failure points at the requests to the servers of one topology. The links show it the requests while one is on.</summary>
 /// <param name="getLinks">Returns the links, which are created after the instances; null for a topology without.</param>
+/// <remarks>
+/// While a failure point is active, the tap shows each whole request to <c>RequestFailurePoints</c>, after any sweep has let it pass.
+/// <c>SelectedRequest</c> decides what happens, and <c>TapInterference</c> carries that out. A point acts only when the server has
+/// responded to all earlier requests of the connection, so the state of the transaction is known, and the server's next bytes belong to the
+/// request. A hit counts when the client gets the error, so a request that has failed earlier for its own reason does not use up
+/// <c>Once()</c>. A failed HTTP request leaves no state on the connection, so there the link simply sends the error itself. Where only the
+/// server knows whether a statement gets an error, a trial lets it decide (<c>ReadOnlyTrial</c>, <c>ScriptTrial</c>). An error with lasting
+/// consequences makes the reader amend the rest of its connection, for example to renumber RabbitMQ's confirmations after a rejected
+/// publish. A slow statement waits in the link, because one that slept in the server could not be stopped at the end of its test.
+/// </remarks>
 internal sealed class RequestFailurePoints(Func<TopologyLinks?> getLinks) : IRequestInterceptor
 {
     private ImmutableArray<RequestFailurePoint> _points = [];

@@ -8,6 +8,11 @@ namespace Armadillo.Testing.Sweeps.Diagnoses;
 /// <param name="Kind">The kind.</param>
 /// <param name="Title">The kind and what it is about, such as <c>lost update of scores.points</c>.</param>
 /// <param name="Step">The request at which the bug does its harm.</param>
+/// <remarks>
+/// A finding gets none if it fits no known kind, or comes from a free run or an unreadable connection, so that its steps are unknown.
+/// It also gets none if a write of a background job or a consumer is missing, or if an invariant has failed and the run shows two possible
+/// bugs.
+/// </remarks>
 internal sealed record Diagnosis(BugKind Kind, string Title, WireRequest Step)
 {
     /// <summary>What is wrong, in a few words and with the value that differs.</summary>

@@ -12,6 +12,27 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// </summary>
 /// <param name="host">The application.</param>
 /// <param name="state">Gets the data before the request.</param>
+/// <remarks>
+/// <para>
+/// Each test first runs as usual, while middleware records its requests. Requests that the test sends at the same time reach the
+/// application one after the other. A request that is still running after 5 s is left out.
+/// </para>
+/// <para>
+/// Just before the first write of a request, the kits save the data of their servers. Each run of the request's sweep starts from this
+/// checkpoint. A server without a kit is reset instead, and the earlier requests of the test are sent again. The library can check the
+/// restored data only if that server has <c>CreateConnection</c>.
+/// </para>
+/// <para>
+/// Only with Npgsql, MySqlConnector and <c>HttpClient</c> can the library tell the statements of a request from those of a background
+/// worker. With any other client, every statement counts as the request's.
+/// </para>
+/// <para>Work that a background worker does for the original request, but not for its replay, is not swept.</para>
+/// <para>
+/// A request whose first write comes after its response is swept only under the in-memory test server, and only if the write follows at
+/// once. Otherwise it counts as a request without a write, and the report names it as left out only if its status was 202. With any other
+/// status, only the other requests to its route decide the verdict.
+/// </para>
+/// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing that must be released.")]
 internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
 {

@@ -7,6 +7,10 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="Sweep"><c>races</c> or <c>lost-responses</c>; <c>all</c> for a route that was not swept.</param>
 /// <param name="Finding">What <see cref="FindingSignature"/> says about it.</param>
 /// <param name="Reason">Why the team accepts it.</param>
+/// <remarks>
+/// An entry for <c>needs retry</c> begins with <c>NeedsRetry</c>, and stops accepting the finding when the retry no longer helps. An entry
+/// that begins with <c>WrongData</c> accepts the finding whether or not a retry helps.
+/// </remarks>
 internal sealed record AcceptedFinding(string Route, string Sweep, string Finding, string Reason = "")
 {
     private const string AllSweeps = "all";

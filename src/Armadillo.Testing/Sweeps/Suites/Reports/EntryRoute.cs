@@ -7,6 +7,11 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// The routes that an accepted entry names, in any letter case. A <c>*</c> stands for any text within one route, and alone for every route
 /// and pair. It stands for itself where the name of a route has one: in braces, in brackets, and as the only star, for the method.
 /// </summary>
+/// <remarks>
+/// <c>POST /orders</c> matches all handlers with that pattern, such as <c>POST /orders [v2]</c>. <c>POST /api/*</c> matches no pair, and
+/// <c>POST /orders + *</c> each pair that the report lists as <c>POST /orders + …</c>. Write <c>{*}</c> for the star that replaces an id in
+/// a route without an endpoint.
+/// </remarks>
 internal sealed partial class EntryRoute
 {
     public const string Everything = "*";

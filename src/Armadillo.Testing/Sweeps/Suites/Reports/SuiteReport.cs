@@ -6,6 +6,17 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="ledger">The endpoints, requests and sweeps.</param>
 /// <param name="accepted">The file of accepted findings.</param>
 /// <param name="isPartial">Whether the run goes on, so that nothing is known about the routes and entries that it has not reached.</param>
+/// <remarks>
+/// <para>
+/// A remark that begins with <c>tolerated:</c> names a difference that a tolerance has accepted. Neither that nor background work, such as
+/// a heartbeat, changes the verdict.
+/// </para>
+/// <para>
+/// A finding may suggest a line for <c>SweepIgnore</c>, for example if only <c>ConcurrencyStamp</c> differs. First check that nobody relies
+/// on that data: a password hash also differs in every run. To follow several suggestions from one report, merge their lists. Long values
+/// in a URL count as secrets too, and are then also masked in rows and statements.
+/// </para>
+/// </remarks>
 internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted, bool isPartial = false)
 {
     public bool IsPartial => isPartial;

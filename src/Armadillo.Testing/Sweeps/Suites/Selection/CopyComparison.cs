@@ -6,6 +6,12 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// Finds out whether the copies of a request do what it did: the same statements, with the same values and outcomes, on the same data.
 /// A value that also differs between two copies is generated, and no difference.
 /// </summary>
+/// <remarks>
+/// A request is replayed with the servers of all fixtures that its application uses, and as the user of the original. The replay must get
+/// the same status as the original, and send the same statements with the same values and results. It may differ in generated values, and
+/// in reads of data that the request does not write. Long values are compared only by their beginning. If the application has a fake
+/// <c>TimeProvider</c>, the test must not have advanced it since the original.
+/// </remarks>
 internal sealed class CopyComparison
 {
     private readonly RunValues _original;

@@ -6,6 +6,31 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="selection">What earlier tests have swept.</param>
 /// <param name="test">The test.</param>
 /// <param name="runner">Does the work.</param>
+/// <remarks>
+/// <para>
+/// Of several equivalent requests or pairs, only one is swept. Two requests are equivalent if they have the same route, send the same
+/// statements with the same outcomes, and change the same columns, also when they are repeated. So a withdrawal of the last 10 is not
+/// equivalent to a withdrawal of 10 from 1,000. The order of the tests only decides which of them is swept, and so which test fails.
+/// </para>
+/// <para>
+/// With <c>races</c>, a request that writes runs against itself, in the orders with one preemption and in five free runs. With
+/// <c>lost-responses</c>, the connection breaks at each of its writes.
+/// </para>
+/// <para>
+/// With <c>races</c>, two requests of one test also run against each other if one writes a table, or a group of keys, that the other uses.
+/// The second may be a <c>GET</c> that fills a cache, or a refused request that would have written if it had come first. The race starts
+/// from the data before the earlier request, or else before the later one. Both requests must be able to write from that data, and to
+/// overlap. If neither state allows that, the pair is not raced. If a test sends many equivalent pairs, only the first 50 are examined.
+/// </para>
+/// <para>
+/// A request that only reads is raced against the writing requests of its test, if it could see a mix of old and new data. For that, the
+/// reader must read the data in two statements, or the writer must write it in two separate steps. Only the tables that the reader's
+/// statements name count, so a view or a cache in memory hides the conflict. Such a pair appears in the report only if it has a finding or
+/// has passed completely. A request that writes only what <c>SweepIgnore</c> names counts as a reader, unless it also writes other columns
+/// back unchanged.
+/// </para>
+/// <para>Once a replay has never responded, its route gets no more replays.</para>
+/// </remarks>
 internal sealed class TestSelection(SweepSelection selection, TestIdentity test, ISweepRunner runner)
 {
     /// <summary>A test that arranges its data with a loop of requests has too many pairs of the same two kinds to examine all.</summary>

@@ -5,6 +5,18 @@ using Armadillo.Testing.Records;
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>The numbers that sequences have handed out during one run.</summary>
+/// <remarks>
+/// <para>
+/// The PostgreSQL and MariaDB kits move each sequence to a range that no other value uses, because a new key such as 1 cannot be told from
+/// any other 1 in the data. They leave the sequences alone if the action then behaves differently. They do not move a sequence that is in
+/// <c>ExcludeFromReset</c>, one from MariaDB's <c>CREATE SEQUENCE</c>, or a PostgreSQL sequence with a cache, a cycle or an increment other
+/// than 1. The sequences of a server without a kit are not moved either.
+/// </para>
+/// <para>
+/// Without the move, the sweep can follow a new key only through foreign keys, unless its sequence is in <c>ExcludeFromReset</c>. If such a
+/// key is copied to another field, the summary says so under <c>Not compared</c>.
+/// </para>
+/// </remarks>
 internal sealed partial class NewKeys
 {
     /// <summary>Transactions that were rolled back have used up numbers too.</summary>

@@ -5,6 +5,27 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <summary>
 /// Masks the generated values of results. The evidence is that a sequence has made a value, or that controls differ in it.
 /// </summary>
+/// <remarks>
+/// <para>The name or the shape of a value alone is never enough. Headers and the properties of messages are masked like fields.</para>
+/// <para>
+/// A number is a new key if the sweep has moved its sequence to a range that no other value uses, and the number lies in that range. The
+/// other places that have the same number are still compared, and so is its order among the new keys.
+/// </para>
+/// <para>
+/// A word or number is a generated value if no two controls have the same one there, and a revision if it differs and the kit recognizes
+/// it, such as ArangoDB's <c>_rev</c>. The other places that have the same value are still compared, as are the text around it and the
+/// order of ids that begin with a timestamp.
+/// </para>
+/// <para>
+/// A time is masked if it differs between controls, or in each of them lies between the start and the end of that run. What is still
+/// compared is its distance from the time of the run, to about a minute, so that an expiry in one hour differs from one in a day (a random
+/// distance is compared only roughly); its order among the other times; and a fixed extension of an existing time, such as 30 more seconds.
+/// </para>
+/// <para>
+/// Of a value that varies but may repeat, as a duration does, the text around it is still compared, and the amount by which a number has
+/// changed. An array is compared as a set if the controls have the same elements in different orders.
+/// </para>
+/// </remarks>
 internal sealed class ResultMasks
 {
     private readonly Dictionary<ColumnId, FieldMask> _masks = [];

@@ -7,6 +7,11 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// Tells the generated values apart that an action only copies, such as the ids of two customers that <c>Arrange</c> has created. Such a
 /// value stands for what is stable in the records that had it before the run.
 /// </summary>
+/// <remarks>
+/// A UUID, or a token of at least 16 characters, is identified by the row in which it was stored before the run. So the sweep notices when
+/// the action uses the wrong one of two tenants, and shows the id as <c>*1 (from tenants #3f2a)</c>. This works for the tables that the
+/// action reads, writes or refers to, if they have at most 1,000 rows. Two rows that differ only in random values cannot be told apart.
+/// </remarks>
 internal sealed class ValueOrigins
 {
     private const int HashLength = 4;

@@ -6,6 +6,16 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <param name="data">Reads the servers.</param>
 /// <param name="coverage">Gets what cannot be read.</param>
 /// <param name="getGroup">Returns the same name for servers that may hold the same data.</param>
+/// <remarks>
+/// <para>
+/// Each table that the action writes is read whole, up to 100,000 rows. Content over 512 KiB is compared by its hash. Headers that only
+/// describe the transfer, such as <c>Date</c>, <c>Content-Length</c> and <c>Server-Timing</c>, are left out, and so is <c>Host</c>.
+/// </para>
+/// <para>
+/// JSON is compared field by field, also inside a column. Forms, query strings, escapes, JSON Web Tokens, and text in Base64, hexadecimal,
+/// gzip or zlib are decoded, so that their constant parts are still compared.
+/// </para>
+/// </remarks>
 internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func<string, string> getGroup)
 {
     /// <summary>Tables whose names differ in each run would be discovered forever. Their sequences then stay where they are.</summary>

@@ -13,6 +13,10 @@ namespace Armadillo.Testing.Ownership;
 /// Fails a test that uses an application whose startup data is gone. What an application writes at its startup belongs to the test or the
 /// set-up that has started it, so a reset removes it, although a shared factory keeps the application for later tests.
 /// </summary>
+/// <remarks>
+/// The startup lasts from <c>Build()</c> until the hosted services have started. Other seeds are not seen, such as one in the factory's
+/// <c>CreateHost</c> after the start, or a late one of a background service.
+/// </remarks>
 internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
 {
     private readonly AssemblyRun _run;

@@ -14,6 +14,23 @@ namespace Armadillo.Testing.Ownership;
 /// The pause is a best effort, because a test and a set-up may be waiting for each other through a lock of the user. The set-up waits only
 /// for <see cref="GetTimeLimit"/>, and the pause ends after that time too. The items of the set-up are safe with or without a pause.
 /// </para>
+/// <para>
+/// The tests that are checked wait for a set-up or teardown that may know the address, for up to 2 s times <c>TimeoutMultiplier</c>. They
+/// do not wait for code that first asks for the address while it runs.
+/// </para>
+/// <para>
+/// If a test still overlaps with a set-up, its leftovers do not fail it. The check removes only what the test has created with the kit's
+/// methods, or with an <c>HttpClient</c> request whose JSON body names the item and is not a stream. Items are matched by name, so a set-up
+/// must not use the names of a running test. Other leftovers, such as a transaction, stay with all that they may depend on.
+/// </para>
+/// <para>
+/// In a parallel MSTest run, a <c>[ClassInitialize]</c> that fails, or belongs to a plain <c>[TestClass]</c>, overlaps with all later
+/// tests. A <c>[ClassCleanup]</c> counts as running for 2 s after it has used the fixture or its clients.
+/// </para>
+/// <para>
+/// Some code is invisible if it uses a driver with a stored address: the set-ups that <c>SetUpScope</c> lists, and a test that has no
+/// access to the fixture.
+/// </para>
 /// </remarks>
 internal sealed class CheckedTestPause
 {

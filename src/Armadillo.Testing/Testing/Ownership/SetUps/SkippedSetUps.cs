@@ -7,6 +7,16 @@ namespace Armadillo.Testing.Ownership;
 /// Fails the tests of a class when the same set-up has written for one class and nothing for another, as it does behind a static flag. The
 /// data of a set-up belongs to its class, so the second class lacks it.
 /// </summary>
+/// <remarks>
+/// <para>That also holds across pooled or private servers, and for the inherited class hooks of MSTest and TUnit.</para>
+/// <para>
+/// The library compares declarations, and does not read the code. Two classes have different set-ups if they differ in their overrides, in
+/// the values that they pass to the base constructor, or in attributes or interfaces of your own. A base set-up that tells classes apart
+/// only by their name, or by a property that the constructor sets, counts as the same for all. If it writes nothing for some of them, give
+/// each class its own set-up method or an override.
+/// </para>
+/// <para>A flag goes unnoticed between set-ups that differ, and in a set-up that also writes something else each time.</para>
+/// </remarks>
 internal sealed class SkippedSetUps
 {
     /// <summary>The first set-up of each kind that has written something, and the first that has not.</summary>

@@ -11,6 +11,7 @@ namespace Armadillo.Testing.Ownership;
 /// Makes up for the cleanup that an unexpected crash has prevented, so that a class keeps its data. It runs before the next test, when
 /// the crash has been reported and its files have been collected.
 /// </summary>
+/// <remarks>Servers without a baseline, or with an interrupted set-up, are still replaced.</remarks>
 internal sealed class CrashRecovery : ITopologyRecovery
 {
     private readonly ConcurrentQueue<(TopologyLease Lease, CrashReport? Crash)> _interrupted = [];

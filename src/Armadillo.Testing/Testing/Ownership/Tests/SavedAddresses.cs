@@ -13,6 +13,19 @@ namespace Armadillo.Testing.Ownership;
 /// </summary>
 /// <param name="run">The run.</param>
 /// <param name="test">The test.</param>
+/// <remarks>
+/// <para>
+/// A static field can also hand a test the fixture of another class, or one that code before the run has started by reading its address.
+/// While the owner is running, the check sees each request of Npgsql or <c>HttpClient</c>, except to an existing server, which also has the
+/// databases of others. When the owner has ended, it also sees each write with any driver, and each request to an application in the test
+/// process that uses those servers.
+/// </para>
+/// <para>
+/// It does not see other drivers while the owner is running, or their mere reads afterwards. To tell who has written, later tests take
+/// turns on servers that were left running, unless they have a fixture of the same type. They are blamed for the writes of a task that was
+/// left running too, if it uses another driver. To avoid both, dispose the fixture.
+/// </para>
+/// </remarks>
 internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
 {
     private volatile string? _usedFixture;

@@ -12,7 +12,14 @@ namespace Armadillo.Testing.Ownership;
 /// Fails a test whose set-up has written nothing, although it wrote for the first test of the class, as it does behind a static flag. The
 /// reset has removed that data.
 /// </summary>
-/// <remarks>It asks a server only after a set-up has sent it traced requests, and in a correct class only for the first test.</remarks>
+/// <remarks>
+/// It asks a server only after a set-up has sent it traced requests, and in a correct class only for the first test.
+/// <para>
+/// A flag in the constructor or the per-test set-up seeds for the first test only. If that seed has changed rows, a later test of the class
+/// fails when its set-up writes nothing and its method has the same attributes. If a set-up skips its seed for some tests on purpose, give
+/// those a method of their own, with a category. This check needs PostgreSQL and Npgsql, and MSTest has no hook for it.
+/// </para>
+/// </remarks>
 internal sealed class SkippedTestSetUps
 {
     /// <summary>A set-up may have suspended the server, or may hold a lock.</summary>

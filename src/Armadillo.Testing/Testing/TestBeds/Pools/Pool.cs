@@ -10,6 +10,12 @@ namespace Armadillo.Testing.TestBeds;
 /// <param name="scheduler">Makes the decisions.</param>
 /// <param name="time">Measures starts and waits.</param>
 /// <param name="warnOnce">Shows a warning once in the run.</param>
+/// <remarks>
+/// A run has one <c>Pool</c> for all fixture types. A fixture makes a request, gets a member, and releases the request when it is disposed.
+/// <c>PoolScheduler</c> makes every decision, and <c>PoolSimulation</c> tests it with random classes, workers and failures. Only a request
+/// with a <c>RequestingClass</c> waits. NUnit's hooks cannot wait without blocking a worker, so its adapter delays whole classes in
+/// <c>ClassQueue</c>.
+/// </remarks>
 internal sealed class Pool(PoolScheduler scheduler, TimeProvider time, Action<string> warnOnce)
 {
     private readonly Lock _lock = new();

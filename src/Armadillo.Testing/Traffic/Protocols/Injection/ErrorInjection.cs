@@ -7,6 +7,9 @@ namespace Armadillo.Testing.Protocols.Injection;
 /// by its own rules. The client gets the response with the wanted error in place of the server's.
 /// </summary>
 /// <param name="substitute">What the server gets instead of the request; empty for nothing.</param>
+/// <remarks>
+/// The substitute fetches from a missing cursor on PostgreSQL, runs <c>SIGNAL</c> on MariaDB, and is an unknown command on Redis.
+/// </remarks>
 public abstract class ErrorInjection(ReadOnlyMemory<byte> substitute)
 {
     /// <summary>What the server gets instead of the request; empty for nothing.</summary>

@@ -12,6 +12,27 @@ namespace Armadillo.Testing.RequestFailures;
 /// document. It sees what the client sends, and not what views, triggers, procedures and foreign keys make of that. What concerns only the
 /// connection has selections of its own, such as <see cref="Login"/>. <see cref="Any"/> and names with a star also pass over the queries
 /// with which a driver loads types and settings.
+/// <para>
+/// The letter case of a table does not matter, and it may have a schema, as in <c>archive.orders</c>. A statement that names no schema
+/// counts for <c>public</c>, whatever the search path is, or in MariaDB and MySQL for the current database.
+/// </para>
+/// <para>
+/// Statements such as <c>SET</c> are never selected. <c>Containing</c> finds <c>LISTEN</c> and <c>SUBSCRIBE</c> if its text begins with
+/// that verb. The name of the channel is enough only for a <c>Disconnect</c> or a <c>Delay</c> that acts every time. A point on PostgreSQL
+/// also sees the requests that come through PgBouncer. On an ArangoDB <c>TestDatabase</c>, the prefix <c>/_db/…</c> of a path is optional.
+/// </para>
+/// <para>
+/// A point reads the first 64 KiB of an SQL text, 1 MiB of a batch, 512 KiB of an HTTP body, and 200 bytes of each argument of a Redis
+/// command. Of a text for MariaDB or MySQL of up to 8 MiB, it reads another 64 KiB, with the first 200 characters of each string.
+/// </para>
+/// <para>
+/// <c>Requests.Writing</c> selects a Redis script by its keys. If an <c>UPDATE</c> with a join sets an unqualified column, it assumes that
+/// the first table is written.
+/// </para>
+/// <para>
+/// These cannot be selected: RabbitMQ's reads and its publishes within a transaction, the begin of a MongoDB transaction, and the values of
+/// MariaDB's bulk executions. <c>Commit</c> ignores <c>XA COMMIT</c> and <c>COMMIT PREPARED</c>.
+/// </para>
 /// </remarks>
 /// <example><c>Requests.Writing("orders").And(Requests.Containing("status"))</c></example>
 public sealed class Requests
@@ -38,7 +59,14 @@ public sealed class Requests
         new("commits", static (_, statement) => statement.Operation == StatementOperation.Commit) { SelectsCommits = true };
 
     /// <summary>Selects the login of each new connection. A connection that comes from a driver's pool has none.</summary>
-    /// <remarks>With an HTTP API, it is the request for a token, if the kit knows one.</remarks>
+    /// <remarks>
+    /// With an HTTP API, it is the request for a token, if the kit knows one.
+    /// <para>
+    /// MongoDB has none. For Redis, it is the first command of a connection, and for ArangoDB <c>POST /_open/auth</c>. As with the real
+    /// errors, PgBouncer and an Npgsql that falls back from encryption repeat a login by themselves, and RabbitMQ.Client 7 notices a
+    /// connection limit only after it has returned the connection.
+    /// </para>
+    /// </remarks>
     public static Requests Login { get; } =
         new("logins", static (_, statement) => (statement.Roles & (StatementRoles.Login | StatementRoles.Authentication)) != 0)
         {
@@ -46,6 +74,7 @@ public sealed class Requests
         };
 
     /// <summary>Selects pings, including those with which a driver checks its connections.</summary>
+    /// <remarks>They are those of Redis, MariaDB, MySQL and MongoDB.</remarks>
     public static Requests Ping { get; } = WithRole("pings", StatementRoles.Ping, "*");
 
     /// <summary>The roles that it asks for.</summary>
@@ -179,7 +208,14 @@ public sealed class Requests
     }
 
     /// <summary>Returns a selection of the statements that both this one and another select.</summary>
-    /// <remarks>Together with <see cref="Commit"/>, a table or a text is looked for in all statements of the transaction.</remarks>
+    /// <remarks>
+    /// Together with <see cref="Commit"/>, a table or a text is looked for in all statements of the transaction.
+    /// <para>
+    /// Each further <c>And</c> may match another statement of the transaction, but <c>Matching</c> alone sees only the commit. To select a
+    /// commit by its transaction on a server without SQL, set the point before that transaction begins. An SQL transaction is remembered up
+    /// to 1 MiB, and beyond that with one statement for each verb and table.
+    /// </para>
+    /// </remarks>
     /// <param name="other">The other selection.</param>
     public Requests And(Requests other)
     {

@@ -9,7 +9,8 @@ public sealed class IncidentTableTests
     [Fact]
     public void A_test_calls_each_line_with_the_same_arguments()
     {
-        var lines = Page.Read("docs/faults/failure-points.md").Text.Split('\n').Where(row => row.EndsWith("` |", StringComparison.Ordinal))
+        var lines = Page.Read("tests/Armadillo.Testing.Documentation.Tests/Incidents.md").Text.Split('\n')
+            .Where(row => row.EndsWith("` |", StringComparison.Ordinal))
             .Select(row => row.Split('`')[^2].Split('.', 2)[1]).ToList();
 
         var calls =

@@ -20,11 +20,13 @@ public sealed class SharedShop() : PostgresFixture(SqlMigration.FromDirectory("m
 }
 #endregion
 
-public sealed class RecognizedToolTests(TestDatabase database) : IClassFixture<Shop>
+#region docs/data/sharing.md
+public sealed class OrderTests(TestDatabase database) : IClassFixture<Shop>
 {
     [Fact]
-    public async Task The_folder_has_run() => Assert.Equal(0, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM orders"));
+    public async Task Starts_without_orders() => Assert.Equal(0, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM orders"));
 }
+#endregion
 
 public sealed class NamedToolTests(TestDatabase database) : IClassFixture<Billing>
 {

@@ -235,7 +235,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
             .ExecuteUpdateAsync(set => set.SetProperty(member => member.Points, member => member.Points + 1));
     #endregion
 
-    #region docs/fixes.md
     private static async Task<HttpStatusCode> JoinAsync(Club db, string email)
     {
         if (await db.Members.AnyAsync(member => member.Email == email))
@@ -247,7 +246,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
         await db.SaveChangesAsync();
         return HttpStatusCode.Created;
     }
-    #endregion
 
     #region docs/fixes.md
     private static async Task<HttpStatusCode> JoinOnceAsync(Club db, string email)
@@ -265,7 +263,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
     }
     #endregion
 
-    #region docs/fixes.md
     private static async Task<HttpStatusCode> RedeemAsync(Club db, int id)
     {
         var member = await db.Members.SingleAsync(member => member.Id == id);
@@ -279,7 +276,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
         await db.SaveChangesAsync();
         return HttpStatusCode.OK;
     }
-    #endregion
 
     #region docs/fixes.md
     private static async Task<HttpStatusCode> RedeemOnceAsync(Club db, int id)
@@ -319,7 +315,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
     });
     #endregion
 
-    #region docs/fixes.md
     private static async Task<int> GetPointsAsync(Club db, StackExchange.Redis.IDatabase cache, int id)
     {
         if (await cache.StringGetAsync($"points:{id}") is { HasValue: true } cached)
@@ -337,7 +332,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
         await db.Members.Where(member => member.Id == id).ExecuteUpdateAsync(set => set.SetProperty(member => member.Points, points));
         await cache.KeyDeleteAsync($"points:{id}");
     }
-    #endregion
 
     #region docs/fixes.md
     private static async Task<int> GetCurrentPointsAsync(Club db, StackExchange.Redis.IDatabase cache, int id)
@@ -354,13 +348,11 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
     }
     #endregion
 
-    #region docs/fixes.md
     private static async Task OrderAsync(Club db, int id)
     {
         db.Orders.Add(new Order { MemberId = id });
         await db.SaveChangesAsync();
     }
-    #endregion
 
     #region docs/fixes.md
     private static async Task OrderOnceAsync(Club db, int id)
@@ -377,7 +369,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
     }
     #endregion
 
-    #region docs/fixes.md
     private static async Task BuyAsync(Club db, Member member)
     {
         member.Points -= 10;
@@ -385,7 +376,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
         db.Orders.Add(new Order { MemberId = member.Id });
         await db.SaveChangesAsync();
     }
-    #endregion
 
     #region docs/fixes.md
     private static async Task BuyAtOnceAsync(Club db, Member member)
@@ -396,7 +386,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
     }
     #endregion
 
-    #region docs/fixes.md
     private static async Task<HttpStatusCode> JoinOrRefuseAsync(Club db, string email)
     {
         try
@@ -410,9 +399,7 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
             return HttpStatusCode.Conflict;
         }
     }
-    #endregion
 
-    #region docs/fixes.md
     private static async Task<HttpStatusCode> LeaveAsync(Club db, int id)
     {
         if (await db.Members.FindAsync(id) is not { } member)
@@ -424,7 +411,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
         await db.SaveChangesAsync();
         return HttpStatusCode.NoContent;
     }
-    #endregion
 
     #region docs/fixes.md
     private static async Task<HttpStatusCode> LeaveOnceAsync(Club db, int id) =>
@@ -449,7 +435,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
     }
     #endregion
 
-    #region docs/fixes.md
     private static async Task<HttpStatusCode> CloseQuietlyAsync(Club db, int id)
     {
         try
@@ -463,9 +448,7 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
 
         return HttpStatusCode.NoContent;
     }
-    #endregion
 
-    #region docs/fixes.md
     private static async Task<HttpStatusCode> CloseAsync(Club db, int id)
     {
         await using var transaction = await db.Database.BeginTransactionAsync();
@@ -474,7 +457,6 @@ public sealed class FixTests(PlainClub servers) : IClassFixture<PlainClub>
         await transaction.CommitAsync();
         return HttpStatusCode.NoContent;
     }
-    #endregion
 
     /// <summary>Gives a handler a new context in each run, as a request has.</summary>
     private Func<CancellationToken, Task> With(Func<Club, Task> handler, bool retries = false) => async _ =>

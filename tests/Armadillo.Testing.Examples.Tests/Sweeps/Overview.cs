@@ -49,7 +49,6 @@ public sealed class ArrangeTests(Shop shop) : IClassFixture<Shop>
     }
 }
 
-#region docs/sweeps/sweeps.md
 public sealed class PayoutTests(Shop shop) : IClassFixture<Shop>
 {
     [Fact]
@@ -72,7 +71,6 @@ public sealed class PayoutTests(Shop shop) : IClassFixture<Shop>
     private static FormUrlEncodedContent Form(string antiforgery, params (string Name, string Value)[] fields) =>
         new(fields.Append(("__RequestVerificationToken", antiforgery)).ToDictionary());
 }
-#endregion
 
 #region docs/start/migrating.md
 public sealed class CreditTests(Shop shop) : IClassFixture<Shop>

@@ -107,9 +107,8 @@ public sealed class VerdictTests(Bank bank) : IClassFixture<Bank>
 public sealed class CoverageTests(Bank bank) : IClassFixture<Bank>
 {
     [Fact]
-    public async Task The_page_shows_what_is_left_out()
+    public async Task The_summary_says_what_is_left_out()
     {
-        #region docs/sweeps/sweeps.md
         var result = await bank.SweepRacesAsync(
             async token =>
             {
@@ -121,8 +120,6 @@ public sealed class CoverageTests(Bank bank) : IClassFixture<Bank>
             new RaceOptions { MaxOrders = 4, FreeRuns = 5 });
 
         Assert.False(result.IsComplete);
-        #endregion
-
-        Manual.AssertShows("sweeps/sweeps.md", "The result equals", result.ToString());
+        Assert.Contains("the orders beyond MaxOrders, which is 4", result.ToString(), StringComparison.Ordinal);
     }
 }

@@ -42,6 +42,21 @@ public sealed class ArangoMigration
     /// of the numbers, the other AQL files, and the views. JSON files can be compressed with gzip. Any other file fails the start,
     /// except documentation and hidden files. So does a subdirectory without a migration of its own.
     /// </para>
+    /// <list type="bullet">
+    /// <item><description>Documents can also be in a <c>.ndjson</c> file, and an empty file creates an empty collection. Documents come
+    /// before the queries of the same number. Files such as <c>02-fix.down.aql</c> and <c>U2__fix.aql</c> never run.</description></item>
+    /// <item><description>Without a <c>type</c>, a collection holds edges if a graph says so, or if its first document has <c>_from</c> and
+    /// <c>_to</c>.</description></item>
+    /// <item><description>Keys are kept even with custom <c>shardKeys</c> or without <c>allowUserKeys</c>. If that would bypass a schema or
+    /// computed values, the start fails. On a cluster, avoid numbers as keys, because a generated key can collide with
+    /// them.</description></item>
+    /// <item><description>JSON files are streamed. One document may have up to 64 MiB.</description></item>
+    /// <item><description>A dump must be that of one database, from version 3.12 or earlier. Its users are not loaded, and a replication
+    /// factor is lowered to the number of database servers. For graphs and analyzers, write it with <c>--include-system-collections</c>.
+    /// Encrypted dumps, dumps in VelocyPack and SmartGraphs are refused.</description></item>
+    /// <item><description>On the emulator, views, analyzers and inverted indexes are stored but not used, and a vector index is left out
+    /// with a warning. Computed values and an invalid view, analyzer or inverted index fail the start.</description></item>
+    /// </list>
     /// </remarks>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
     public static ArangoMigration FromDirectory(string path)

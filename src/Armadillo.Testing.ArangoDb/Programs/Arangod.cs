@@ -71,9 +71,8 @@ public sealed record Arangod
     /// (<c>ArangoDb:JwtSecretFile</c>), the library also uses the agency and all other servers that it can reach.</description></item>
     /// <item><description>Nothing is stopped at the end. Tests that kill, suspend, restart, add or remove a server are skipped with the
     /// reason.</description></item>
-    /// <item><description>The reset, <c>WaitUntilIdleAsync</c> and the leftover check do not watch the deployment, because others may be
-    /// using it. Only a <c>TestDatabase</c> and its user are dropped, by the process that created them. If that process is killed, they
-    /// stay; their name is <c>test_</c> and 32 hexadecimal digits.</description></item>
+    /// <item><description>Others may be using the deployment, so only the fixture's own database is reset. The databases and users that
+    /// the kit has created are dropped by the same process. If that process is killed, they stay.</description></item>
     /// <item><description>A failure point or a maintenance mode that was already on stays on, also after <c>ClearAsync</c>. A maintenance
     /// mode, log level or agency setting that others change during the test keeps their value. The event log says what was left
     /// alone.</description></item>

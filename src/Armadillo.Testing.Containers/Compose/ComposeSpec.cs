@@ -18,6 +18,20 @@ namespace Armadillo.Testing.Containers;
 /// <c>subpath</c>, and services with static addresses on several networks. Such a key is an error unless it is listed in
 /// <c>IgnoredKeys</c>. A service with an ignored <c>provider</c> is omitted. All errors are reported together, with file and line.
 /// </para>
+/// <para>
+/// A file can have up to 1,000,000 values, with its aliases expanded. These keys behave differently than in <c>docker compose</c>:
+/// </para>
+/// <list type="bullet">
+/// <item><description><c>networks</c>: all services share one network, on which all names and aliases resolve.</description></item>
+/// <item><description><c>healthcheck</c>: without <c>test</c>, the check of the image is used. If there is none, the first port must accept
+/// connections.</description></item>
+/// <item><description><c>restart</c>: unlimited for one minute after a service first starts, because its dependencies may not be ready, and
+/// then at most 3 times. <c>on-failure:N</c> allows N restarts in all, also in that minute.</description></item>
+/// <item><description><c>pre_stop</c>: limited to 30 s.</description></item>
+/// <item><description><c>replicas</c> and <c>scale</c>: the instances are named <c>web</c>, <c>web-2</c> and so on.</description></item>
+/// <item><description><c>logging</c>, <c>develop</c>, <c>blkio_config</c>, <c>mac_address</c>, and <c>deploy</c> except for limits,
+/// replicas and restarts are ignored.</description></item>
+/// </list>
 /// </remarks>
 public sealed record ComposeSpec : ITopologySpec
 {
@@ -66,6 +80,11 @@ public sealed record ComposeSpec : ITopologySpec
     /// The mounted directories and files of this machine that services really change, for example <c>./reports</c>. Relative to the
     /// directory of <see cref="File"/>. Default: none; each writable mount gets a copy, which is deleted with the topology.
     /// </summary>
+    /// <remarks>
+    /// A real directory needs an engine on the local Linux machine. A copy is made when the services start. Those that mount the same path
+    /// share it, while a mount of a parent or a subdirectory does not see its changes. Sockets, devices, <c>/proc</c> and <c>/sys</c> are
+    /// mounted as they are.
+    /// </remarks>
     public IReadOnlyList<string> WritableHostPaths { get; init; } = [];
 
     /// <summary>

@@ -17,6 +17,19 @@ namespace Armadillo.Testing.MariaDb;
 /// is based on transaction ids, rounds <c>FLOAT</c> columns of system-versioned tables to six digits, and can fail when the name of the
 /// database contains <c>'</c>, <c>"</c> or <c>\</c>.
 /// </para>
+/// <para>
+/// After a test, the kit resets the rows and counters, and a later test gets the database with its name and its statistics. The test's
+/// account has the password of <c>root</c>, and is dropped. Each test gets a new database in these cases:
+/// </para>
+/// <list type="bullet">
+/// <item><description>The spec sets a <c>User</c> other than <c>root</c>, <c>Superuser = false</c> or
+/// <c>ExistingServer</c>.</description></item>
+/// <item><description>The schema has an event, a <c>FULLTEXT</c> index, an engine other than InnoDB and Aria, or a sequence with an
+/// increment other than 1 or -1.</description></item>
+/// <item><description>The schema calls <c>USER()</c> or <c>CURRENT_USER</c>, or <c>root</c> has a role.</description></item>
+/// <item><description>An earlier test has created a database, an account or a routine outside its own database.</description></item>
+/// <item><description>The test has exclusive access to the server, or calls <c>CreateDatabaseAsync</c>.</description></item>
+/// </list>
 /// </remarks>
 /// <param name="Name">The name of the database. A later test may get the same one.</param>
 /// <param name="ConnectionString">The connection string for MySqlConnector and MySql.Data.</param>

@@ -18,6 +18,11 @@ public static class MongoDbErrors
     /// 11000, <c>DuplicateKey</c>: a write error of an insert or an update, or the failure of a <c>findAndModify</c>. The earlier writes of
     /// a batch run, and so do the later ones if it is unordered.
     /// </summary>
+    /// <remarks>
+    /// A selected update gets the error even if it would match no document or leave the key unchanged. A batch of updates above 64 KiB
+    /// counts as one statement. <c>MongoClient.BulkWrite</c>, <c>$merge</c> and <c>$out</c> are not supported, and unacknowledged writes
+    /// get no errors. With the name of an index, the user needs the privilege <c>find</c> or <c>listIndexes</c>.
+    /// </remarks>
     /// <param name="indexName">
     /// The name of a unique index of the collection, for example <c>email_1</c>. The test fails if there is none. The default is the index
     /// of <c>_id</c>, which only inserts and upserts can violate.

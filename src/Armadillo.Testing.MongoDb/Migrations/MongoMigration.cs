@@ -50,6 +50,24 @@ public sealed class MongoMigration
     /// If all dumps together have one database, it is loaded into <see cref="MongoDbSpec.Database"/>. Several keep their names. The users
     /// and roles of a dump are not restored.
     /// </para>
+    /// <list type="bullet">
+    /// <item><description>JSON is read as by <c>mongoimport</c>, also from <c>.ndjson</c> files and with <c>ObjectId(…)</c> and
+    /// <c>ISODate(…)</c>. An empty file creates an empty collection, and large files are streamed.</description></item>
+    /// <item><description>The directory can be the one that <c>mongodump</c> writes, or that of one database within it. The oplog is not
+    /// restored.</description></item>
+    /// <item><description><c>mongorestore</c> and <c>mongosh</c> come from the server's image, or else from beside its <c>Executable</c> or
+    /// from PATH.</description></item>
+    /// <item><description>A script that drops or creates the collection of a JSON file needs a lower number than that
+    /// file.</description></item>
+    /// <item><description>A bad file fails the start with its name and the position of the document. So does a duplicate key, or a JSON
+    /// document that a validator rejects. <c>mongosh</c> names a line only for a syntax error.</description></item>
+    /// <item><description>An ambiguous name such as <c>shop.users.json</c> or <c>2024_sales.json</c> fails the start. Pass the collection
+    /// to <c>FromFile</c>.</description></item>
+    /// <item><description>In a script, <c>db</c> is the main database. If scripts fill only another one, the start fails until you set
+    /// <c>Database</c> to that. <c>new Mongo()</c> and <c>localhost:27017</c> lead to the test's server, and the script can open no other
+    /// connection. It gets the variables <c>MONGO_INITDB_DATABASE</c>, <c>MONGO_INITDB_ROOT_USERNAME</c> and
+    /// <c>MONGO_INITDB_ROOT_PASSWORD</c>.</description></item>
+    /// </list>
     /// </remarks>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
     public static MongoMigration FromDirectory(string path)

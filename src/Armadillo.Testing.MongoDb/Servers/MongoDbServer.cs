@@ -87,7 +87,7 @@ public sealed class MongoDbServer : IRecordableResource
         return await Topology.WaitForNewLeaderAsync(primary, null, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Sets the failure point <c>failCommand</c> on the primary.</summary>
+    /// <summary>Sets the failure point <c>failCommand</c> on the primary. It needs no observed connections.</summary>
     /// <param name="fail">The failure, for example <c>CommandFailure.CloseConnection("insert").Once()</c>.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task<ActiveFailurePoint> FailCommandAsync(Fail fail, CancellationToken cancellationToken = default)

@@ -238,7 +238,8 @@ public sealed class PostgresServer : IAsyncDisposable, IRecordableResource
     /// </remarks>
     /// <param name="keepConnections">
     /// Whether open connections stay on the old primary, where <c>default_transaction_read_only</c> makes their writes fail with 25006.
-    /// Those within a transaction are terminated. By default, the old primary is killed, and all its connections break.
+    /// Those within a transaction are terminated. It is no real standby: <c>pg_is_in_recovery()</c> stays false, its data is no longer
+    /// updated, and <c>BEGIN READ WRITE</c> can still write. By default, the old primary is killed, and all its connections break.
     /// </param>
     /// <param name="cancellationToken">Cancels the call before the promotion.</param>
     /// <returns>The promoted replica.</returns>

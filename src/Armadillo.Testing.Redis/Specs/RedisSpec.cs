@@ -89,6 +89,11 @@ public sealed record RedisSpec : ITopologySpec
     /// If the user in the address may not run <c>CLIENT LIST</c>, the start fails unless <c>INFO</c> shows that the server has no other
     /// client, or other tests are running. The rule <c>-@dangerous</c> removes that command, so allow <c>+client|list</c>.
     /// </para>
+    /// <para>
+    /// The proxy refuses <c>FLUSHALL</c>, <c>SWAPDB</c>, <c>MOVE</c>, <c>CONFIG SET</c>, <c>FUNCTION LOAD</c>, the commands of search
+    /// indexes, and scripts that call <c>SELECT</c>, <c>FLUSHALL</c>, <c>SWAPDB</c>, <c>MOVE</c> or <c>MIGRATE</c> by name.
+    /// <c>Settings</c>, <c>Arguments</c>, <c>ReplicaOf</c>, TLS, Sentinel and cluster mode are errors.
+    /// </para>
     /// </remarks>
     [ServerChoice]
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
@@ -126,6 +131,10 @@ public sealed record RedisSpec : ITopologySpec
     /// Additional arguments of the server, which override <see cref="Settings"/> and may contain placeholders. The two arguments
     /// <c>--requirepass secret</c> are equivalent to <see cref="Password"/>. Default: none.
     /// </summary>
+    /// <remarks>
+    /// A file after <c>--include</c> reaches the server without the directives for a particular deployment: its ports, addresses, socket,
+    /// directory, process file, log, <c>requirepass</c> and primary.
+    /// </remarks>
     public IReadOnlyList<string> Arguments { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>

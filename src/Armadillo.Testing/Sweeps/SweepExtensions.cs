@@ -20,6 +20,15 @@ namespace Armadillo.Testing.FailurePoints;
 /// the action, and counts the invariant as restored the first time it holds. Its points are numbered within their source, so an extra query
 /// after a restart shifts them unnoticed. It restarts the application only after the action has ended.
 /// </para>
+/// <para>
+/// The argument <c>invariant</c> replaces the comparison, so the sweep reads no data. An exception from a disturbed action then does not
+/// fail the sweep. The action of a lost-response sweep must still succeed when it is not disturbed. If a broken connection makes it fail
+/// without any effect, the sweep accepts that run even if the invariant throws, and says so in its summary.
+/// </para>
+/// <para>
+/// A crash sweep uses activities without <c>[ObserveConnections]</c>, or with the option <c>Throw</c>. It then needs the argument
+/// <c>invariant</c>, and misses calls that have no activity, such as Npgsql's <c>COMMIT</c>.
+/// </para>
 /// </remarks>
 public static class SweepExtensions
 {

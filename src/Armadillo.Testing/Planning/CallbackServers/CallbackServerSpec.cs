@@ -28,10 +28,12 @@ namespace Armadillo.Testing;
 /// <c>WithAutoRemove</c> or a tmpfs. A container that your code has started, or that has <c>WithReuse</c> or <c>WithCleanUp(false)</c>, is
 /// only reset. Named volumes keep their data.</description></item>
 /// <item><description>Fixtures can share a <c>static</c> container. It is deleted when no fixture uses it, and created again for the next
-/// one. Classes that run in parallel see each other's data and resets, and cannot stop it.</description></item>
+/// one. With a reset, their classes take turns test by test, but their set-ups do not wait for a turn. Otherwise classes that run in
+/// parallel see each other's data, and cannot stop it.</description></item>
 /// <item><description>After a restart, the pools of Npgsql, SqlClient and Oracle's driver in the test process are emptied. Only Npgsql is
 /// tested.</description></item>
-/// <item><description><c>WaitUntilIdleAsync</c> does not see these servers. Sweeps do, because they read the traffic.</description></item>
+/// <item><description><c>WaitUntilIdleAsync</c> sees the requests to these servers, but not the work that they do by
+/// themselves.</description></item>
 /// </list>
 /// </remarks>
 /// <example>

@@ -227,6 +227,15 @@ public sealed class Topology : IAsyncDisposable
     /// <c>Readiness</c> condition if its startup waits for a timer or an external event. On Linux, the time that a starting application
     /// waits for a CPU does not count against the timeout.
     /// </para>
+    /// <para>
+    /// The activity of parallel tests counts, except in their own PostgreSQL databases. So does each request to a stub or a Testcontainers
+    /// module, and an HTTP request counts until its response begins. There, a heartbeat is a request that was repeated before the first
+    /// test, as known by its HTTP method and path, or else by its size.
+    /// </para>
+    /// <para>
+    /// If rows only come and go, the baseline is captured after <c>Tests:IdleTimeout</c>. A seed whose data keeps growing, or whose
+    /// transaction stays open, gets four times as long, and then fails the start.
+    /// </para>
     /// </remarks>
     /// <param name="timeout">Default: <see cref="TestOptions.IdleTimeout"/>; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

@@ -37,9 +37,7 @@ public sealed class WolverineHost() : WebFixture<Program>(
 public sealed class WolverineProcess() : ShopProcess(
     new PostgresSpec { Name = "wolverine", ExcludeFromReset = ["wolverine_node*"] }, new RabbitMqSpec { Name = "bus" });
 
-#region docs/servers/recipes.md
 public sealed class MartenHost() : WebFixture<Program>(new PostgresSpec { Name = "marten" });
-#endregion
 
 public sealed class MartenProcess() : ShopProcess(new PostgresSpec { Name = "marten" });
 
@@ -51,9 +49,7 @@ public sealed class HangfireHost() : WebFixture<Program>(
 public sealed class HangfireProcess() : ShopProcess(
     new PostgresSpec { Name = "hangfire", ExcludeFromReset = ["hangfire.server", "hangfire.lock"] });
 
-#region docs/servers/recipes.md
 public sealed class QuartzHost() : WebFixture<Program>(new PostgresSpec { Name = "quartz" });
-#endregion
 
 public sealed class QuartzProcess() : ShopProcess(new PostgresSpec { Name = "quartz" });
 

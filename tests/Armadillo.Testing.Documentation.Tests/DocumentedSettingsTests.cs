@@ -35,23 +35,24 @@ public sealed partial class DocumentedSettingsTests : IDisposable
     /// <summary>All variables in the shell examples of one document at once, and each of its JSON files.</summary>
     public static TheoryData<string> Documents => [.. Page.AllNames];
 
+    /// <summary>One row can stand for the settings of several kits, as <c>*:Image</c> does.</summary>
     [Fact]
-    public void Every_setting_is_documented_with_its_variable()
+    public void Every_setting_is_documented()
     {
-        var documented = File.ReadLines(Path.Combine(_repository, "docs", "reference", "configuration.md"))
-            .Where(line => line.StartsWith("| `", StringComparison.Ordinal) && line.Contains("| `ARMADILLO_", StringComparison.Ordinal))
-            .Select(line => string.Join('|', line.Split('|')[1..3]).Trim())
-            .ToList();
+        var page = Page.Read("docs/reference/configuration.md").Text;
+        var rows = Row().Matches(page).Select(row => row.Groups["key"].Value).ToList();
         var services = WithKits(new ServiceCollection()).Select(service => service.ImplementationInstance);
         var keys = new ConfigurationKeys([.. services.OfType<RegisteredSection>()]);
 
         // Settings that all ArangoDB specs share are documented once.
-        var expected = keys.All.Where(key => !IsInherited(key))
-            .Select(key => $"`{key.Path}` | `{keys.Aliases.FirstOrDefault(a => a.Path == key.Path)?.Variable ?? key.Variable}`").ToList();
+        var paths = keys.All.Where(key => !IsInherited(key)).Select(key => key.Path).ToList();
 
-        Assert.NotEmpty(expected);
-        Assert.Empty(expected.Except(documented).Select(row => "missing: " + row));
-        Assert.Empty(documented.Except(expected).Select(row => "stale: " + row));
+        Assert.NotEmpty(paths);
+        Assert.Empty(paths.Where(path => !rows.Any(row => Covers(row, path))).Select(path => "missing: " + path));
+        Assert.Empty(rows.Where(row => !paths.Any(path => Covers(row, path))).Select(row => "stale: " + row));
+        Assert.All(keys.Aliases, alias => Assert.Contains($"`{alias.Variable}`", page, StringComparison.Ordinal));
+
+        static bool Covers(string row, string path) => Regex.IsMatch(path, $"^{row.Replace("*", "[^:]+", StringComparison.Ordinal)}$");
 
         static bool IsInherited(ConfigurationKey key) =>
             key.Path.Split(':') is ["ArangoDb", "Cluster" or "Agency", var name] && typeof(ArangoSpec).GetProperty(name) is not null;
@@ -120,6 +121,9 @@ public sealed partial class DocumentedSettingsTests : IDisposable
 
     [GeneratedRegex(@"\bARMADILLO_([A-Z0-9_]+)=('[^'\n]*'|[^\s`]+)")]
     private static partial Regex Variable();
+
+    [GeneratedRegex(@"^\| `(?<key>[\w:*]+)` \|", RegexOptions.Multiline)]
+    private static partial Regex Row();
 
     [GeneratedRegex(@"```json\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Json();

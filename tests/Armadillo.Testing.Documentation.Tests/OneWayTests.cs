@@ -5,7 +5,8 @@ namespace Armadillo.Testing.Documentation.Tests;
 /// <summary>What a newcomer reads shows one way for each task. The others belong in docs/start/migrating.md.</summary>
 public sealed partial class OneWayTests
 {
-    private static readonly string[] _referencePages = ["docs/reference/", "docs/design/", "docs/architecture.md"];
+    private static readonly string[] _referencePages =
+        ["docs/reference/", "docs/design/", "docs/architecture.md", "docs/start/migrating.md"];
 
     [Fact]
     public void The_guides_name_no_alternative() => AssertNoAlternative(Page.AllNames

@@ -5,9 +5,7 @@ namespace Examples.ArangoDb.PreparedData;
 
 public sealed class PreparedCluster : ClusterFixture
 {
-    #region docs/servers/cluster.md
     protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Template = "shop-data" };
-    #endregion
 }
 
 public sealed class TemplateTests : IDisposable
@@ -27,9 +25,7 @@ public sealed class TemplateTests : IDisposable
             await cluster.Coordinators[0].CreateCollectionAsync("orders");
             await cluster.Coordinators[0].InsertAsync("orders", new JsonObject { ["_key"] = "tea" });
 
-            #region docs/servers/cluster.md
             await cluster.SaveAsTemplateAsync("shop-data");                         // stops the servers and copies their data
-            #endregion
         }
 
         await using var copy = new PreparedCluster();

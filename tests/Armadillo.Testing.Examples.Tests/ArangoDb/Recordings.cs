@@ -4,7 +4,6 @@ using Armadillo.Testing.RequestFailures;
 
 namespace Examples.ArangoDb.Recordings;
 
-#region docs/start/concepts.md
 [ObserveConnections]
 public sealed class ObservedServer() : SingleServerFixture(ArangoMigration.FromFile("products.json"));
 
@@ -18,4 +17,3 @@ public sealed class QueryCountTests(ObservedServer shop) : IClassFixture<Observe
         sent.AssertExactly(1, Requests.Reading("products"));
     }
 }
-#endregion

@@ -2,7 +2,6 @@ using Armadillo.Testing.ArangoDb;
 
 namespace Examples.ArangoDb.ReplicatedLogs;
 
-#region docs/servers/cluster.md
 public sealed class ClusterWithLogs : ClusterFixture
 {
     protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Agents = 1, DbServers = 3, ReplicationVersion = "2" };
@@ -24,4 +23,3 @@ public sealed class LogTests(ArangoCluster cluster, TestDatabase database) : ICl
         Assert.Equal(cluster.DbServers[2], chosen.Leader);
     }
 }
-#endregion

@@ -41,7 +41,6 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
         var user = new JsonObject { ["user"] = "ada", ["passwd"] = "password" };
         await cluster.Coordinators[0].SendAsync(HttpMethod.Post, "/_api/user", user);
 
-        #region docs/servers/cluster.md
         string old = cluster.Token!;
         await using (await cluster.RotateJwtSecretAsync())      // needs RotatableJwtSecret = true in the spec
         {
@@ -49,7 +48,6 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
         }
 
         string token = await cluster.Coordinators[0].LogInAsync("ada", "password");
-        #endregion
 
         Assert.NotEqual(old, cluster.Token);
         Assert.NotEmpty(token);
@@ -100,7 +98,6 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
 
         var end = await Assert.ThrowsAsync<EndOfStreamException>(async () =>
         {
-            #region docs/servers/cluster.md
             await agency.WaitForAsync(AgencyPath.Plan / "DBServers", servers => servers?.AsObject().Count == 3);
 
             // Yields the value, then each change of it.
@@ -108,7 +105,6 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
             {
                 output.WriteLine($"{change.Previous} became {change.Value}");
             }
-            #endregion
         });
 
         Assert.Contains(" became ", end.Message, StringComparison.Ordinal);
@@ -119,11 +115,9 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     {
         using var output = new StringWriter();
 
-        #region docs/servers/cluster.md
         AgencyDump before = await agency.DumpAsync();
         await cluster.Coordinators[0].CreateCollectionAsync("orders");
         output.WriteLine(before.CompareWith(await agency.DumpAsync()).ToString());
-        #endregion
 
         Assert.Contains("+ orders: {", output.ToString(), StringComparison.Ordinal);
         await DeleteAsync("/_api/collection/orders");
@@ -132,14 +126,12 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     [Fact]
     public async Task A_resumed_server_reports_its_figures()
     {
-        #region docs/servers/cluster.md
         ArangoServer server = cluster.DbServers[0];
         await server.SuspendAsync();
         await server.ResumeAsync();
 
         IReadOnlyDictionary<string, double> metrics = await server.GetMetricsAsync();
         ProcessUsage? usage = await server.Instance.MeasureAsync();
-        #endregion
 
         Assert.NotEmpty(metrics);
         Assert.True(usage?.MemoryBytes > 0);
@@ -148,11 +140,9 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     [Fact]
     public async Task An_added_server_joins_and_leaves()
     {
-        #region docs/servers/cluster.md
         ArangoServer added = await cluster.AddDbServerAsync();          // otherwise removed after the test
         long rebootId = await cluster.IncrementRebootIdAsync(added);
         await cluster.RemoveServerAsync(added);                         // stops it, and waits until it is FAILED
-        #endregion
 
         Assert.True(rebootId > 1);
         Assert.DoesNotContain(await cluster.GetRegistrationsAsync(), server => server.Id == added.Id);
@@ -175,13 +165,11 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     [Fact]
     public async Task The_agency_names_its_leader_and_reserves_ids()
     {
-        #region docs/servers/cluster.md
         ArangoServer leader = await agency.WaitForLeaderAsync();
         AgentConfig config = await agency.GetConfigAsync(leader);
         long firstId = await agency.ReserveIdsAsync(10);
 
         await agency.ConfigureAsync(gracePeriod: TimeSpan.FromMinutes(1));      // undone after the test
-        #endregion
 
         Assert.True(config.Term > 0);
         Assert.True(await agency.ReserveIdsAsync() >= firstId + 10);

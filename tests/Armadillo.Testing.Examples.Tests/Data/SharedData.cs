@@ -3,12 +3,10 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Data.SharedData;
 
-#region docs/start/migrating.md
 public sealed class SharedShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" })
 {
     public override bool TestsShareData => true;
 }
-#endregion
 
 public sealed class OrderTests(SharedShopHost shop) : IClassFixture<SharedShopHost>
 {

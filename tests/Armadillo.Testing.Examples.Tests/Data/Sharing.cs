@@ -3,7 +3,6 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Data.Sharing;
 
-#region docs/servers/applications.md
 [ReuseApplication]
 public sealed class ParallelShopHost() : WebFixture<Program>(new PostgresSpec { Name = "Shop" });
 
@@ -12,4 +11,3 @@ public sealed class OrderPageTests(ParallelShopHost shop)
     [Fact]
     public async Task There_is_no_order_yet() => Assert.Equal("0", await shop.CreateClient().GetStringAsync("/orders"));
 }
-#endregion

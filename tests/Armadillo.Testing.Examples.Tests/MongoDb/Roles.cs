@@ -3,7 +3,6 @@ using MongoDB.Driver;
 
 namespace Examples.MongoDb.Roles;
 
-#region docs/servers/mongodb.md
 public sealed class RestrictedShop() : MongoDbFixture(MongoMigration.FromDirectory("seed"))
 {
     protected override MongoDbSpec Configure(MongoDbSpec spec) => spec with { Database = "shop", ApplicationUser = "shop_app" };
@@ -19,4 +18,3 @@ public sealed class RoleTests(TestMongoDb database) : IClassFixture<RestrictedSh
         await Assert.ThrowsAsync<MongoCommandException>(() => client.DropDatabaseAsync(database.Name));
     }
 }
-#endregion

@@ -11,10 +11,8 @@ public enum Mood
 
 public sealed class Moods() : PostgresFixture(SqlMigration.FromSql("CREATE TYPE mood AS ENUM ('calm', 'very_hungry')"))
 {
-    #region docs/servers/postgres.md
     protected override PostgresSpec Configure(PostgresSpec spec) =>
         spec with { ConfigureDataSource = builder => builder.MapEnum<Mood>() };
-    #endregion
 }
 
 public sealed class MoodTests(TestDatabase database) : IClassFixture<Moods>

@@ -10,9 +10,7 @@ namespace Examples.Postgres.Migrating;
 
 public sealed class FromTestcontainersTests
 {
-    #region docs/start/migrating.md
     private readonly PostgresFixture _postgres = new() { InitialSpec = new() { Database = "shop", User = "clerk", Superuser = true } };
-    #endregion
 
     [Fact]
     public async Task The_server_has_the_names_of_the_container()

@@ -72,7 +72,6 @@ public sealed class PayoutTests(Shop shop) : IClassFixture<Shop>
         new(fields.Append(("__RequestVerificationToken", antiforgery)).ToDictionary());
 }
 
-#region docs/start/migrating.md
 public sealed class CreditTests(Shop shop) : IClassFixture<Shop>
 {
     private readonly HttpClient _client = shop["web"].HttpClient;
@@ -89,7 +88,6 @@ public sealed class CreditTests(Shop shop) : IClassFixture<Shop>
         token => _client.PostAsync("/vouchers/1/redeem", null, token),
         invariant: (outcomes, _) => Task.FromResult(Assert.Single(outcomes, outcome => outcome.Value?.IsSuccessStatusCode == true)));
 }
-#endregion
 
 public sealed class InvariantTests(Shop shop) : IClassFixture<Shop>
 {

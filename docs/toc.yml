@@ -1,11 +1,9 @@
 # The navigation of the site. Every page of this folder and its subfolders must be listed.
 - name: Overview
-  href: index.md
+  href: ../README.md
 - name: Start
   expanded: true
   items:
-    - name: README and installation
-      href: ../README.md
     - name: Tutorial
       href: start/first-cluster.md
     - name: Concepts
@@ -85,7 +83,7 @@
       href: reference/troubleshooting.md
     - name: The armadillo command
       href: reference/tool.md
-    - name: Platforms
+    - name: Platforms and versions
       href: reference/platforms.md
     - name: Measurements
       href: reference/measurements.md

@@ -1,6 +1,6 @@
 - name: Manual
   href: docs/
-  topicHref: docs/index.md
+  topicHref: README.md
 - name: API reference
   href: api/
   topicUid: Armadillo.Testing

@@ -35,7 +35,7 @@ command.SetAction(async arguments =>
     var flaky = arguments.GetValue(strict) ? [] : await new Reruns(host.RunAsync, Console.Out).FindFlakyAsync(runs);
     if (host.Undiscovered.GetDirectories().Length is > 0 and var count)
     {
-        Console.WriteLine($"{count} test methods were not discovered for lack of data; see \"Conformance checks\" in CONTRIBUTING.md.");
+        Console.WriteLine($"{count} test methods were not discovered for lack of data; see \"Conformance checks\" in tests/README.md.");
     }
 
     return verdict.Report(runs, flaky) ? 0 : 1;

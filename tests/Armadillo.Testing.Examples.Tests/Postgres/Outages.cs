@@ -7,7 +7,7 @@ namespace Examples.Postgres.Outages;
 [ObserveConnections]
 public sealed class ObservedServer : PostgresFixture;
 
-/// <summary>The faults of docs/faults/failure-points.md.</summary>
+/// <summary>The faults of Incidents.md in the documentation tests.</summary>
 public sealed class OutageTests(PostgresServer server, IFaults faults) : IClassFixture<ObservedServer>
 {
     [Theory]

@@ -29,7 +29,7 @@ namespace Armadillo.Testing;
 /// only reset. Named volumes keep their data.</description></item>
 /// <item><description>Fixtures can share a <c>static</c> container. It is deleted when no fixture uses it, and created again for the next
 /// one. With a reset, their classes take turns test by test, but their set-ups do not wait for a turn. Otherwise classes that run in
-/// parallel see each other's data, and cannot stop it.</description></item>
+/// parallel see each other's data. A test cannot stop or kill it while another fixture uses it.</description></item>
 /// <item><description>After a restart, the pools of Npgsql, SqlClient and Oracle's driver in the test process are emptied. Only Npgsql is
 /// tested.</description></item>
 /// <item><description><c>WaitUntilIdleAsync</c> sees the requests to these servers, but not the work that they do by

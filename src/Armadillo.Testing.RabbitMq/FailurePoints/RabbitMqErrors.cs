@@ -28,8 +28,8 @@ public static class RabbitMqErrors
     /// <remarks>
     /// RabbitMQ does that up to 4.2. A later version skips the test, because its timeout is a <see cref="ConsumerCancelled"/>.
     /// <para>
-    /// Its classic queues never time out. Let the handler wait, for example for its token. An acknowledgement that is faster than the
-    /// broker does not throw, but has no effect. <c>AcknowledgementTimeout</c> skips the test on the same versions.
+    /// On those later versions, classic queues never time out, and <c>AcknowledgementTimeout</c> skips the test too. Let the handler wait,
+    /// for example for its token: an acknowledgement that is faster than the broker does not throw, but has no effect.
     /// </para>
     /// </remarks>
     public static Fail ConsumerTimeout { get; } = Fail.With(new ClosingError("consumer timeout", 406, DescribeTimeout)

@@ -59,8 +59,32 @@ public sealed class ArmadilloOptions
 
     /// <summary>
     /// The sweeps that run on the writing requests of the tests: <c>races</c>, <c>lost-responses</c>, or both, separated by a comma.
-    /// The tests' own results do not count in such a run. Default: none.
+    /// A failed test still fails such a run, unless replays have called its fakes. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// Of the requests that have the same route, send the same statements with the same outcomes, and change the same columns, only one is
+    /// swept. It races against itself in the orders with one preemption and in five free runs. For GraphQL, all mutations below one root
+    /// field count as one route, and so do all persisted operations together.
+    /// </para>
+    /// <para>
+    /// Two requests of one test race if one writes a table, or a group of keys, that the other uses. Only the tables that a reader's
+    /// statements name count, so a view or a cache in memory hides a conflict. Only the first 50 equivalent pairs of a test are examined.
+    /// </para>
+    /// <para>
+    /// Requests that a test sends at the same time reach the application one after the other, and one that is still running after 5 s is
+    /// left out. Work that a background worker does for the original request, but not for its replay, is not swept. With clients other than
+    /// Npgsql, MySqlConnector and <c>HttpClient</c>, a worker's statements count as the request's.
+    /// </para>
+    /// <para>
+    /// A request whose first write comes after its response is swept only under the in-memory test server, and only if the write follows at
+    /// once. Otherwise it counts as a request without a write, and the report names it as left out only if its status was 202.
+    /// </para>
+    /// <para>
+    /// A fake's method with a result is taken for a query, unless the fake is written by hand and records the call in a list field.
+    /// Interfaces of .NET itself and of logging libraries do not count as fakes, except for <c>IEmailSender</c> of ASP.NET Core Identity.
+    /// </para>
+    /// </remarks>
     public string? Sweep { get; set; }
 
     /// <summary>The routes that <see cref="Sweep"/> is limited to, such as <c>POST /orders*</c>. Default: all.</summary>
@@ -88,6 +112,17 @@ public sealed class ArmadilloOptions
     /// The file of the findings that do not fail <see cref="Sweep"/>. Default: <c>accepted-findings.json</c> in the folder of the test
     /// project.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The <c>route</c> <c>POST /orders</c> matches all handlers with that pattern, such as <c>POST /orders [v2]</c>. <c>POST /api/*</c>
+    /// matches single routes but no pair, <c>POST /orders + *</c> matches pairs, and <c>*</c> matches everything. A star inside braces or
+    /// brackets is not a wildcard. Write <c>{*}</c> for the star that replaces an id in a route without an endpoint.
+    /// </para>
+    /// <para>
+    /// A <c>finding</c> that begins with <c>NeedsRetry</c> is no longer accepted when the retry stops helping. One that begins with
+    /// <c>WrongData</c> is accepted whether or not a retry helps.
+    /// </para>
+    /// </remarks>
     public string? SweepAcceptedFile { get; set; }
 
     /// <summary>
@@ -99,6 +134,10 @@ public sealed class ArmadilloOptions
     /// <summary>
     /// The tables and columns that <see cref="Sweep"/> does not compare, such as <c>logs</c> and <c>users.last_seen</c>. Default: none.
     /// </summary>
+    /// <remarks>
+    /// The responses of a request that writes only ignored data are still compared. The name of an interface leaves out the calls to its
+    /// fake, and the application then gets the fake itself instead of a proxy.
+    /// </remarks>
     [ListSetting]
     public IReadOnlyList<string> SweepIgnore { get; set; } = [];
 

@@ -29,5 +29,14 @@ namespace Armadillo.Testing.FailurePoints;
 /// <c>nextval</c>, or a change to a Redis consumer group. On the other hand, it reports dynamic SQL and branches that were not taken,
 /// although nothing may have happened.
 /// </para>
+/// <para>
+/// A UUID or a token that <c>Arrange</c> generates is identified by the row in which it was stored, so the sweep notices when the action
+/// uses the wrong one of two tenants. That works only for tables of up to 1,000 rows that the action reads, writes or refers to, and not
+/// for two rows that differ only in random values.
+/// </para>
+/// <para>
+/// Headers that only describe the transfer, such as <c>Date</c>, are not compared, and neither is <c>Host</c>. A difference is no finding
+/// if a further reference run, for example with a longer wait or a restart, shows it too.
+/// </para>
 /// </remarks>
 public sealed record BlindSpot(string Subject, string Description, string Remedy);

@@ -15,7 +15,7 @@ public static class OnceExtensions
     /// set-up of the whole run, all tests see the data.
     /// <para>
     /// The library saves the state of the servers after the work of <c>OnceAsync</c>. It cannot merge two such states, and running the work
-    /// again would repeat its effects outside the servers. So the call or the class's tests fail if one of these rules is broken:
+    /// again would repeat its effects outside the servers. So the call or the class's tests fail unless the next four rules hold.
     /// </para>
     /// <para>
     /// The call comes before any write of the set-up. The writes of a background service count too. A write that is still under way cannot

@@ -2,10 +2,11 @@ using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.Documentation.Tests;
 
-/// <summary>What a newcomer reads shows one way for each task. The others belong in docs/reference/alternatives.md.</summary>
+/// <summary>What a newcomer reads shows one way for each task. The others belong in docs/start/migrating.md.</summary>
 public sealed partial class OneWayTests
 {
-    private static readonly string[] _referencePages = ["docs/reference/", "docs/design/", "docs/architecture.md"];
+    private static readonly string[] _referencePages =
+        ["docs/reference/", "docs/design/", "docs/architecture.md", "docs/start/migrating.md"];
 
     [Fact]
     public void The_guides_name_no_alternative() => AssertNoAlternative(Page.AllNames
@@ -29,7 +30,7 @@ public sealed partial class OneWayTests
         var found = all.SelectMany(page => Alternative().Matches(page.Text).Select(match => $"{page.Name}: {match.Value}")).ToList();
 
         Assert.NotEmpty(all);
-        Assert.True(found.Count == 0, $"Use the usual way of docs/reference/alternatives.md:\n{string.Join('\n', found)}");
+        Assert.True(found.Count == 0, $"Use the usual way of docs/start/migrating.md:\n{string.Join('\n', found)}");
     }
 
     private static IEnumerable<Page> ReadSources(string folder) =>

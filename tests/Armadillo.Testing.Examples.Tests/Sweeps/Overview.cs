@@ -49,7 +49,6 @@ public sealed class ArrangeTests(Shop shop) : IClassFixture<Shop>
     }
 }
 
-#region docs/sweeps/sweeps.md
 public sealed class PayoutTests(Shop shop) : IClassFixture<Shop>
 {
     [Fact]
@@ -72,9 +71,7 @@ public sealed class PayoutTests(Shop shop) : IClassFixture<Shop>
     private static FormUrlEncodedContent Form(string antiforgery, params (string Name, string Value)[] fields) =>
         new(fields.Append(("__RequestVerificationToken", antiforgery)).ToDictionary());
 }
-#endregion
 
-#region docs/reference/alternatives.md
 public sealed class CreditTests(Shop shop) : IClassFixture<Shop>
 {
     private readonly HttpClient _client = shop["web"].HttpClient;
@@ -91,7 +88,6 @@ public sealed class CreditTests(Shop shop) : IClassFixture<Shop>
         token => _client.PostAsync("/vouchers/1/redeem", null, token),
         invariant: (outcomes, _) => Task.FromResult(Assert.Single(outcomes, outcome => outcome.Value?.IsSuccessStatusCode == true)));
 }
-#endregion
 
 public sealed class InvariantTests(Shop shop) : IClassFixture<Shop>
 {

@@ -5,7 +5,7 @@ using Npgsql;
 
 namespace Examples.Sweeps;
 
-#region docs/sweeps/races.md
+#region docs/sweeps/sweeps.md
 [ObserveConnections]
 public sealed class Bank() : PostgresFixture(SqlMigration.FromSql("""
     CREATE TABLE wallets (id int PRIMARY KEY, cents int NOT NULL);
@@ -30,7 +30,7 @@ public sealed class RaceTests(Bank bank) : IClassFixture<Bank>
     {
         var failure = await Assert.ThrowsAsync<SweepException>(async () =>
         {
-            #region docs/sweeps/races.md
+            #region docs/sweeps/sweeps.md
             await bank.SweepRacesAsync(async token =>
             {
                 var cents = (int?)await bank.ExecuteAsync("SELECT cents FROM wallets WHERE id = 1", token);
@@ -39,7 +39,7 @@ public sealed class RaceTests(Bank bank) : IClassFixture<Bank>
             #endregion
         });
 
-        Manual.AssertShows("sweeps/races.md", "Lost update of", failure.Message);
+        Manual.AssertShows("sweeps/sweeps.md", "Lost update of", failure.Message);
     }
 }
 
@@ -50,7 +50,7 @@ public sealed class LostResponseTests(Bank bank) : IClassFixture<Bank>
     {
         var failure = await Assert.ThrowsAsync<SweepException>(async () =>
         {
-            #region docs/sweeps/lost-responses.md
+            #region docs/sweeps/sweeps.md
             await bank.SweepLostResponsesAsync(async token =>
             {
                 const string Deposit = "UPDATE wallets SET cents = cents + 100 WHERE id = 1";
@@ -66,7 +66,7 @@ public sealed class LostResponseTests(Bank bank) : IClassFixture<Bank>
             #endregion
         });
 
-        Manual.AssertShows("sweeps/lost-responses.md", "Write to wallets", failure.Message);
+        Manual.AssertShows("sweeps/sweeps.md", "Write to wallets", failure.Message);
     }
 }
 
@@ -107,9 +107,8 @@ public sealed class VerdictTests(Bank bank) : IClassFixture<Bank>
 public sealed class CoverageTests(Bank bank) : IClassFixture<Bank>
 {
     [Fact]
-    public async Task The_page_shows_what_is_left_out()
+    public async Task The_summary_says_what_is_left_out()
     {
-        #region docs/sweeps/sweep-details.md
         var result = await bank.SweepRacesAsync(
             async token =>
             {
@@ -121,8 +120,6 @@ public sealed class CoverageTests(Bank bank) : IClassFixture<Bank>
             new RaceOptions { MaxOrders = 4, FreeRuns = 5 });
 
         Assert.False(result.IsComplete);
-        #endregion
-
-        Manual.AssertShows("sweeps/sweep-details.md", "The result equals", result.ToString());
+        Assert.Contains("the orders beyond MaxOrders, which is 4", result.ToString(), StringComparison.Ordinal);
     }
 }

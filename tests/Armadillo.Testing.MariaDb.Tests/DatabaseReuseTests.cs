@@ -91,7 +91,7 @@ public sealed class DatabaseReuseTests
         var used = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Task.Run(async () =>
         {
             List<string> names = [];
-            for (var round = 0; round < 4; round++)
+            for (var round = 0; round < 10; round++)
             {
                 names.Add((await RunAsync(tests, database => database.ExecuteAsync("DELETE FROM customers"))).Name);
             }
@@ -99,9 +99,7 @@ public sealed class DatabaseReuseTests
             return names;
         })));
 
-        // A reset that meets the work of a neighbour may drop its database, so only some are certain to be reused.
-        var all = used.SelectMany(names => names).ToList();
-        Assert.InRange(all.Distinct().Count(), 1, all.Count - 1);
+        Assert.InRange(used.SelectMany(names => names).Distinct().Count(), 1, 3);
     }
 
     /// <summary>Runs a test that first checks its database.</summary>

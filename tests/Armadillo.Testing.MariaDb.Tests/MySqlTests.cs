@@ -138,6 +138,11 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
     [Fact]
     public async Task After_tests_without_schema_statements_the_reset_still_finds_every_change()
     {
+        const string HiddenWrite = """
+            INSERT IGNORE INTO t0 VALUES (1);
+            UPDATE performance_schema.threads SET instrumented = 'NO' WHERE processlist_id = connection_id();
+            INSERT INTO t30 VALUES ()
+            """;
         var insert = Change("insert", "INSERT INTO t1 VALUES (); INSERT INTO t59 VALUES ()") with { IsFast = true };
         StateChange<MariaDbServer>[] rows = [insert, Change("update", "UPDATE t0 SET id = 7") with { IsFast = true }, insert];
         var conformance = new ResetConformance<MariaDbServer>
@@ -146,6 +151,13 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
             [
                 .. rows,
                 Change("write to a system table", "UPDATE mysql.user SET max_questions = 5 WHERE user = 'mysql.sys'"),
+                .. rows,
+                Change("hide a write behind a rejected one", HiddenWrite) with { IsFast = true },
+                .. rows,
+                Change("write beside a temporary table", "UPDATE t0 SET id = 8; SELECT id + 1, count(*) FROM t0 GROUP BY 1") with
+                {
+                    IsFast = true,
+                },
                 .. rows,
                 Change("alter a table in a procedure", "CALL widen()") with { IsFast = true },
             ],

@@ -3,15 +3,18 @@ using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
+using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
 /// Resets the main database on a server that others run. The server's counters include their work, so all its definitions and tables are
-/// compared after each test. Only rows and counters are put back; any other difference loads the database from a dump.
+/// compared after each test. Tables, rows and counters are put back; any other difference loads the database from a dump.
 /// </summary>
 internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
 {
+    private const int ProbesPerRequest = 50;
+
     private string _login = "";
 
     private Account Account => new(Server.User);
@@ -105,10 +108,10 @@ internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
     {
         try
         {
-            foreach (var saved in Databases.Rows.Tables)
+            var probes = Databases.Rows.Tables.Select(saved => $"LOCK TABLES {saved.Table.Name.Quoted} WRITE; UNLOCK TABLES;");
+            foreach (var some in probes.Chunk(ProbesPerRequest))
             {
-                var probe = $"LOCK TABLES {saved.Table.Name.Quoted} WRITE; UNLOCK TABLES";
-                await Retry.RunAsync(() => session.QueryAsync(probe, cancellationToken), cancellationToken).ConfigureAwait(false);
+                await ProbeAsync(session, some, cancellationToken).ConfigureAwait(false);
             }
 
             return true;
@@ -116,6 +119,22 @@ internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
         catch (TimeoutException)
         {
             return false;
+        }
+    }
+
+    /// <summary>Repeats the probes singly after a conflict, because a busy application may never leave all their tables free.</summary>
+    private async Task ProbeAsync(SqlSession session, string[] probes, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await session.ExecuteAsync(string.Concat(probes), cancellationToken).ConfigureAwait(false);
+        }
+        catch (MySqlException e) when (LockRetry.IsConflict(e))
+        {
+            foreach (var probe in probes)
+            {
+                await Retry.RunAsync(() => session.QueryAsync(probe, cancellationToken), cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 }

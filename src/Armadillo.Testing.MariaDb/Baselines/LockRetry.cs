@@ -38,6 +38,6 @@ internal sealed class LockRetry(TimeProvider time)
     }
 
     /// <summary>A duplicate key means that an application wrote a row after it was compared.</summary>
-    private static bool IsConflict(MySqlException exception) =>
+    public static bool IsConflict(MySqlException exception) =>
         exception.ErrorCode is MySqlErrorCode.LockWaitTimeout or MySqlErrorCode.LockDeadlock or MySqlErrorCode.DuplicateKeyEntry;
 }

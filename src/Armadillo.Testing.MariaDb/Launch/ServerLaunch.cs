@@ -54,8 +54,8 @@ internal sealed partial class ServerLaunch(ServerOptions options)
             IsRoutineLogLine = static line => line.Contains(" [Note] ", StringComparison.Ordinal),
             Questions = answers => answers.Count == 0 ? questions : [],
 
-            // An image may hold a build with a sanitizer, which nothing would notice.
-            Stop = server.Stop with { Prepare = PrepareStopAsync, MayKillAtEnd = installed is not null },
+            // An image of the user's choice may hold a build with a sanitizer, which nothing would notice.
+            Stop = server.Stop with { Prepare = PrepareStopAsync, MayKillAtEnd = options.Image is null or MariaDbProduct.DefaultImage },
             Arguments = CreateArguments,
             Prepare = async (plan, cancellationToken) =>
             {

@@ -16,6 +16,9 @@ internal sealed partial class ReusableDatabase(ServerContext server, string name
 {
     private static readonly TimeSpan _disconnectionInterval = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>The session never waits for a lock, and those of parallel tests lock the tables of accounts for each new login.</summary>
+    private readonly LockRetry _retry = new(time);
+
     private DirectoryInfo? _storage;
     private SavedDatabases _saved = null!;
     private HashSet<string> _grants = [];
@@ -37,7 +40,6 @@ internal sealed partial class ReusableDatabase(ServerContext server, string name
         var options = new CaptureOptions(store, RestoresRowOrder: true, Counters: null);
         _saved = await SavedDatabases.CaptureAsync(session, withoutExclusions, options, cancellationToken).ConfigureAwait(false);
         _grants = await ReadGrantsAsync(cancellationToken).ConfigureAwait(false);
-        await session.ExecuteAsync(LockRetry.NeverWait, cancellationToken).ConfigureAwait(false);
         _surroundings = await ReadSurroundingsAsync(cancellationToken).ConfigureAwait(false);
         var rolesOfRoot = session.Product.IsMySql ? "mysql.role_edges WHERE to_user" : "mysql.roles_mapping WHERE user";
         var roles = await session.QueryAsync($"SELECT 1 FROM {rolesOfRoot} = 'root'", cancellationToken).ConfigureAwait(false);
@@ -52,7 +54,12 @@ internal sealed partial class ReusableDatabase(ServerContext server, string name
     {
         try
         {
-            return !_surroundings.IsSupersetOf(await ReadSurroundingsAsync(cancellationToken).ConfigureAwait(false));
+            var current = await _retry.RunAsync(() => ReadSurroundingsAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+            return !_surroundings.IsSupersetOf(current);
+        }
+        catch (TimeoutException)
+        {
+            return true;
         }
         catch (Exception e) when (e is MySqlException or InvalidOperationException)
         {
@@ -69,8 +76,10 @@ internal sealed partial class ReusableDatabase(ServerContext server, string name
     {
         _uses++;
         var account = new Account(User);
+        await session.ExecuteAsync("SET lock_wait_timeout = DEFAULT", cancellationToken).ConfigureAwait(false);
         await account.CreateAsync(session, server.Instance.Plan.DirectAccess["password"], cancellationToken).ConfigureAwait(false);
         await account.GrantEverythingAsync(session, cancellationToken).ConfigureAwait(false);
+        await session.ExecuteAsync(LockRetry.NeverWait, cancellationToken).ConfigureAwait(false);
         if (session.Product.IsMySql)
         {
             // Until an account has logged in once, MySQL refuses a client that has neither TLS nor the server's public key.
@@ -85,24 +94,24 @@ internal sealed partial class ReusableDatabase(ServerContext server, string name
     /// <returns>Whether the database is as it was when it was new.</returns>
     public async Task<bool> TryResetAsync(CancellationToken cancellationToken)
     {
-        var retry = new LockRetry(time);
         try
         {
-            await retry.RunAsync(() => session.QueryAsync(new Account(User).Drop, cancellationToken), cancellationToken)
+            await _retry.RunAsync(() => session.QueryAsync(new Account(User).Drop, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
             if (!await TryDisconnectAsync(cancellationToken).ConfigureAwait(false))
             {
                 return false;
             }
 
-            var definitions = await Definitions.ReadAsync(session, cancellationToken).ConfigureAwait(false);
-            var grants = await ReadGrantsAsync(cancellationToken).ConfigureAwait(false);
+            var definitions = await _retry.RunAsync(() => Definitions.ReadAsync(session, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+            var grants = await _retry.RunAsync(() => ReadGrantsAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
             if (definitions.DescribeDifference(_saved.Definitions) is not null || !grants.SetEquals(_grants))
             {
                 return false;
             }
 
-            var obstacle = await _saved.RestoreRowsAsync(session, written: null, retry, restored: [], cancellationToken)
+            var obstacle = await _saved.RestoreRowsAsync(session, written: null, _retry, restored: [], cancellationToken)
                 .ConfigureAwait(false);
 
             // A login that was in progress meanwhile may have succeeded.

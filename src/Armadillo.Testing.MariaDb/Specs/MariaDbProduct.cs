@@ -6,7 +6,9 @@ namespace Armadillo.Testing.MariaDb;
 /// <summary>Chooses between the installed MariaDB or MySQL and an image.</summary>
 internal static class MariaDbProduct
 {
-    private static readonly ServerProduct _mariaDb = new("MariaDB", "MariaDb", "mariadb:11.8")
+    public const string DefaultImage = "mariadb:11.8";
+
+    private static readonly ServerProduct _mariaDb = new("MariaDB", "MariaDb", DefaultImage)
     {
         AptPackage = "mariadb-server",
         DnfPackage = "mariadb-server",

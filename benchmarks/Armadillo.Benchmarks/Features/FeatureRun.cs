@@ -82,7 +82,7 @@ internal sealed class FeatureRun(Product product, ServerSource source, InputSize
     private async Task TimeIsolatedTestsAsync(Suite suite, Client reference, int parallel)
     {
         var tests = Compare($"isolated tests, {parallel} at a time", product.Cleanup);
-        for (var round = 0; round < size.Rounds; round++)
+        for (var round = 0; round < Math.Max(SlowRounds, size.Rounds / parallel); round++)
         {
             await tests.TimeOursAsync(() => Task.WhenAll(
                 Enumerable.Range(0, parallel).Select(_ => Task.Run(() => suite.RunIsolatedTestAsync(product.Resource, WriteAsync)))));

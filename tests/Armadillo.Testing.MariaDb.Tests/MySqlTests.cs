@@ -140,6 +140,7 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
     {
         const string HiddenWrite = """
             INSERT IGNORE INTO t0 VALUES (1);
+            INSERT IGNORE INTO parts VALUES (10);
             UPDATE performance_schema.threads SET instrumented = 'NO' WHERE processlist_id = connection_id();
             INSERT INTO t30 VALUES ()
             """;
@@ -152,7 +153,9 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
                 .. rows,
                 Change("write to a system table", "UPDATE mysql.user SET max_questions = 5 WHERE user = 'mysql.sys'"),
                 .. rows,
-                Change("hide a write behind a rejected one", HiddenWrite) with { IsFast = true },
+                Change("write through an excluded table", "INSERT INTO merged VALUES (1)") with { IsFast = true },
+                .. rows,
+                Change("hide a write behind rejected ones", HiddenWrite) with { IsFast = true },
                 .. rows,
                 Change("write beside a temporary table", "UPDATE t0 SET id = 8; SELECT id + 1, count(*) FROM t0 GROUP BY 1") with
                 {
@@ -304,11 +307,18 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
 
     private sealed class ManyTables() : MariaDbFixture(SqlMigration.FromSql(
         string.Concat(Enumerable.Range(0, 60).Select(number => $"CREATE TABLE t{number} (id int PRIMARY KEY AUTO_INCREMENT);"))
+            + "CREATE TABLE parts (id int) PARTITION BY RANGE (id) (PARTITION low VALUES LESS THAN (10));"
+            + "CREATE TABLE part (id int) ENGINE=MyISAM; CREATE TABLE merged (id int) ENGINE=MERGE UNION=(part) INSERT_METHOD=LAST;"
             + "INSERT INTO t0 VALUES (); CREATE PROCEDURE widen() ALTER TABLE t2 ADD name text"))
     {
         /// <summary>With this limit, the reset must split its query for the unchanged tables.</summary>
-        protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-            spec with { Executable = Prerequisites.MySqlServer, LoadTimeZones = false, Arguments = ["--max-allowed-packet=8192"] };
+        protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with
+        {
+            Executable = Prerequisites.MySqlServer,
+            LoadTimeZones = false,
+            Arguments = ["--max-allowed-packet=8192"],
+            ExcludeFromReset = ["merged"],
+        };
     }
 
     [ObserveConnections]

@@ -5,8 +5,9 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
 /// Resets a MySQL server. It compares only the written tables if its counters account for every write. They do not after a query that has
-/// filled an internal temporary table, so all tables are compared then, and after schema statements all definitions. Tables, rows and
-/// counters are put back; any other difference, and any statement of an unknown kind, restores the data directory.
+/// filled an internal temporary table, or a write to a partitioned one, so all tables are compared then, and after schema statements all
+/// definitions. Tables, rows and counters are put back; any other difference, and any statement of an unknown kind, restores the data
+/// directory.
 /// </summary>
 internal sealed class MySqlBaseline(SqlBaselines all) : WholeServerBaseline(all)
 {
@@ -59,12 +60,17 @@ internal sealed class MySqlBaseline(SqlBaselines all) : WholeServerBaseline(all)
         var earlier = Interlocked.Exchange(ref _attempts, null);
         var attempts = await WriteAttempts.ReadOfOthersAsync(session, Connection.StatusRows, cancellationToken).ConfigureAwait(false);
         var written = earlier is null ? null : attempts?.FindTablesSince(earlier);
-
-        // The performance schema may spell a name in another case.
-        var areKnown = written?.TrueForAll(Databases.Rows.IsKnown) is true;
-        var reason = await Databases.RestoreRowsAsync(session, areKnown ? written : null, Retry, restored, cancellationToken)
+        var isExact = written?.TrueForAll(IsCountedExactly) is true;
+        var reason = await Databases.RestoreRowsAsync(session, isExact ? written : null, Retry, restored, cancellationToken)
             .ConfigureAwait(false);
         _attempts = reason is null ? attempts : null;
         return reason;
     }
+
+    /// <summary>
+    /// The performance schema may spell a name in another case. It also counts a row that no partition accepts, which the total does not,
+    /// so that could make up for an uncounted write.
+    /// </summary>
+    private bool IsCountedExactly(TableName table) =>
+        Databases.Definitions.Tables.TryGetValue(table, out var statement) && !statement.Contains("PARTITION BY", StringComparison.Ordinal);
 }

@@ -57,8 +57,6 @@ internal sealed class SavedRows(
 
     public SavedTable? Find(TableName name) => tables.GetValueOrDefault(name);
 
-    public bool IsKnown(TableName name) => tables.ContainsKey(name) || excluded.Exists(table => table.Name == name);
-
     /// <summary>Adds to the written tables those whose changes the server does not count.</summary>
     public async Task<List<SavedTable>> FindCandidatesAsync(
         SqlSession session, IEnumerable<TableName> written, CancellationToken cancellationToken)
@@ -78,8 +76,8 @@ internal sealed class SavedRows(
         names.AddRange(filled.Where((_, index) => emptied[index][0] == "1").Select(saved => saved.Table.Name));
 
         // A write to a MERGE table is counted for it, and not for the table that stores the row.
-        var candidates = names.Distinct().Where(tables.ContainsKey).Select(name => tables[name]).ToList();
-        return candidates.Exists(saved => saved.Table.Engine is "MRG_MyISAM" or "MRG_MYISAM") ? [.. Tables] : candidates;
+        var hasMergeTable = names.Exists(name => FindIncludingExcluded(name)?.Engine is "MRG_MyISAM" or "MRG_MYISAM");
+        return hasMergeTable ? [.. Tables] : [.. names.Distinct().Where(tables.ContainsKey).Select(name => tables[name])];
     }
 
     /// <summary>Makes one attempt to put back the rows of the tables that differ. It throws when a lock is taken.</summary>
@@ -141,6 +139,8 @@ internal sealed class SavedRows(
 
         return statements;
     }
+
+    private Table? FindIncludingExcluded(TableName name) => Find(name)?.Table ?? excluded.Find(table => table.Name == name);
 
     /// <summary>Returns the excluded tables, and the sequences that their defaults name.</summary>
     private static async Task<HashSet<TableName>> FindExcludedAsync(

@@ -55,7 +55,7 @@ internal sealed partial class ServerLaunch(ServerOptions options)
             Questions = answers => answers.Count == 0 ? questions : [],
 
             // An image of the user's choice may hold a build with a sanitizer, which nothing would notice.
-            Stop = server.Stop with { Prepare = PrepareStopAsync, MayKillAtEnd = options.Image is null or MariaDbProduct.DefaultImage },
+            Stop = server.Stop with { Prepare = PrepareStopAsync, MayKillAtEnd = options.Image is null or ServerOptions.DefaultImage },
             Arguments = CreateArguments,
             Prepare = async (plan, cancellationToken) =>
             {

@@ -6,6 +6,8 @@ internal sealed class ServerOptions
     /// <summary>The user that every such server has, and as whom the kit works.</summary>
     public const string Root = "root";
 
+    public const string DefaultImage = "mariadb:11.8";
+
     public required string Name { get; init; }
 
     public required string? Image { get; init; }

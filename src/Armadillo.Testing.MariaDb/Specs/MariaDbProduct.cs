@@ -1,14 +1,13 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Clients;
+using Armadillo.Testing.MariaDb.Launch;
 
 namespace Armadillo.Testing.MariaDb;
 
 /// <summary>Chooses between the installed MariaDB or MySQL and an image.</summary>
 internal static class MariaDbProduct
 {
-    public const string DefaultImage = "mariadb:11.8";
-
-    private static readonly ServerProduct _mariaDb = new("MariaDB", "MariaDb", DefaultImage)
+    private static readonly ServerProduct _mariaDb = new("MariaDB", "MariaDb", ServerOptions.DefaultImage)
     {
         AptPackage = "mariadb-server",
         DnfPackage = "mariadb-server",

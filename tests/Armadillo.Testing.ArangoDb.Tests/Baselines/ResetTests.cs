@@ -101,6 +101,9 @@ public sealed class ResetTests
         await using var tests = new TestSeries<Unverified>(() => new());
         var fixture = tests.Fixture;
         await tests.RunAsync(() => EditOrdersAsync(fixture.Running));
+
+        // That reset has read the definitions only before its own writes, so the next one reads them again.
+        await tests.RunAsync(static () => { });
         var before = await ListRequestsAsync();
 
         await tests.RunAsync(static () => { });

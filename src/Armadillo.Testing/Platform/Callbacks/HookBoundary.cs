@@ -134,7 +134,8 @@ public static class HookBoundary
         }
 
         var type = error.GetType();
-        return (type.IsPublic && type.Assembly == typeof(HookBoundary).Assembly) || error.Data.Contains(RefusalKey);
+        var isPublicInCore = type.IsPublic && type.Assembly == typeof(HookBoundary).Assembly;
+        return isPublicInCore || error is IExplainedFailure || error.Data.Contains(RefusalKey);
     }
 
     private static ActivitySamplingResult Sample(

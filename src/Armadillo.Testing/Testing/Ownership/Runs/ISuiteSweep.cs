@@ -1,4 +1,3 @@
-using System.Reflection;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
 
@@ -20,13 +19,11 @@ internal interface ISuiteSweep
     Task EndRunAsync(Problems problems);
 }
 
-/// <summary>Names the implementation of <see cref="ISuiteSweep"/>, which is in a layer above the runs.</summary>
-/// <param name="type">A class whose constructor takes the run and its options.</param>
-[AttributeUsage(AttributeTargets.Assembly)]
-internal sealed class SuiteSweepAttribute(Type type) : Attribute
+/// <summary>Loads the implementation of <see cref="ISuiteSweep"/>. Every adapter brings its package.</summary>
+internal static class SuiteSweeps
 {
-    public Type Type => type;
+    private const string TypeName = "Armadillo.Testing.Sweeps.Suites.SuiteSweeper, Armadillo.Testing.Sweeps";
 
     public static ISuiteSweep Create(AssemblyRun run, ArmadilloOptions options) =>
-        (ISuiteSweep)Activator.CreateInstance(typeof(ISuiteSweep).Assembly.GetCustomAttribute<SuiteSweepAttribute>()!.Type, run, options)!;
+        (ISuiteSweep)Activator.CreateInstance(Type.GetType(TypeName, throwOnError: true)!, run, options)!;
 }

@@ -8,7 +8,7 @@ internal sealed class CallGraph
     /// <summary>Ends a search through generic methods that instantiate themselves without end. The nearest methods come first.</summary>
     private const int MaxMethods = 5000;
 
-    private static readonly string? _libraryName = typeof(CallGraph).Assembly.GetName().Name;
+    private static readonly string? _libraryName = typeof(Topology).Assembly.GetName().Name;
 
     private readonly Dictionary<Assembly, bool> _userAssemblies = [];
     private readonly Dictionary<MethodBase, IlInstruction[]> _bodies = [];

@@ -1,4 +1,4 @@
-// A request that an application in the test process has handled. The assembly that captures it does not reference the core, which embeds
+// A request that an application in the test process has handled. The assembly that captures it does not reference this one, which embeds
 // it, so both compile this file and exchange only types of the runtime.
 //   Route               the method and the pattern of its endpoint, and any variant in brackets; null without an endpoint
 //   User                the claims of its user

@@ -11,9 +11,9 @@ internal static class CaptureAssembly
 
     private static readonly Lazy<MethodInfo> _add = new(static () =>
     {
-        var core = typeof(CaptureAssembly).Assembly;
-        using var image = core.GetManifestResourceStream("armadillo-request-capture.dll")!;
-        var assembly = AssemblyLoadContext.GetLoadContext(core)!.LoadFromStream(image);
+        var sweeps = typeof(CaptureAssembly).Assembly;
+        using var image = sweeps.GetManifestResourceStream("armadillo-request-capture.dll")!;
+        var assembly = AssemblyLoadContext.GetLoadContext(sweeps)!.LoadFromStream(image);
         return assembly.GetType("Armadillo.Testing.RequestCapture.CaptureFilter", throwOnError: true)!.GetMethod("Add")!;
     });
 

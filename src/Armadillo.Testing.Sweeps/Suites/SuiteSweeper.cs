@@ -13,8 +13,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
-[assembly: SuiteSweep(typeof(SuiteSweeper))]
-
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>

@@ -10,43 +10,35 @@ public sealed partial class ArchitectureTests
 {
     private static readonly string _sources = Path.GetFullPath(Path.Combine(GetThisFilePath(), "../../../src"));
 
-    /// <summary>The top layer of the core.</summary>
-    private static readonly string[] _addOns = ["Sweeps", "MigrationFolders"];
-
     /// <summary>The layers of the core, from the bottom.</summary>
-    private static readonly string[] _layers = ["Platform", "Execution", "Traffic", "Planning", "Runtime", "Testing", .. _addOns];
+    private static readonly string[] _layers = ["Platform", "Execution", "Traffic", "Planning", "Runtime", "Testing"];
 
     private static readonly string _core = Path.Combine(_sources, "Armadillo.Testing");
     private static readonly Lazy<Dictionary<string, Dictionary<string, string>>> _coreUses = new(FindCoreUses);
 
-    [Fact]
-    public void Adapters_reference_only_the_core_and_kits_also_the_package_for_containers()
+    [Theory]
+    [InlineData("Sweeps Migrations Containers Chaos Testcontainers XunitV3.Xunit4", "")]
+    [InlineData("Xunit XunitV3 NUnit MSTest TUnit AspNetCore", "Sweeps")]
+    [InlineData("ArangoDb MongoDb RabbitMq Redis", "Sweeps Containers")]
+    [InlineData("Postgres MariaDb", "Sweeps Migrations Containers")]
+    public void A_package_references_only_the_core_and_the_listed_ones(string packages, string references)
     {
-        string[] others =
-        [
-            "Armadillo.Testing", "Armadillo.Testing.Analyzers", "Armadillo.Testing.Guardian", "Armadillo.Testing.MSTest.Generator",
-            "Armadillo.Testing.Tool", "Armadillo.FailurePoints", "Armadillo.Testing.StartupHook", "Armadillo.Testing.RequestCapture",
-            "Armadillo.Testing.TestAdapter",
-        ];
-        foreach (var project in Directory.GetDirectories(_sources).Select(Path.GetFileName).Except(others))
-        {
-            var references = XDocument.Load(Path.Combine(_sources, project!, project + ".csproj")).Descendants("ProjectReference")
-                .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value));
+        var expected = references.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(name => $"Armadillo.Testing.{name}");
 
-            string[] expected = KitNames().IsMatch(project!)
-                ? ["Armadillo.Testing", "Armadillo.Testing.Containers"]
-                : ["Armadillo.Testing"];
-
-            // The adapter for xUnit v3 also references a second build of itself.
-            Assert.Equal(expected, references.Where(name => !name.StartsWith(project + ".", StringComparison.Ordinal)));
-        }
+        Assert.All(packages.Split(' '), package => Assert.Equal(expected.Prepend("Armadillo.Testing"), ReadReferences(package)));
     }
+
+    [Fact]
+    public void The_core_references_no_other_package() => Assert.Equal(
+        [],
+        typeof(Topology).Assembly.GetReferencedAssemblies().Where(name => name.Name!.StartsWith("Armadillo", StringComparison.Ordinal)));
 
     /// <summary>A kit can live outside this repository: whatever needs to know it finds what it declares. Examples in comments may name kits.</summary>
     [Fact]
     public void Core_adapters_and_tool_name_no_kit()
     {
-        string[] projects = ["Armadillo.Testing", "Armadillo.Testing.Xunit", "Armadillo.Testing.XunitV3", "Armadillo.Testing.NUnit", "Armadillo.Testing.MSTest", "Armadillo.Testing.TUnit", "Armadillo.Testing.Tool"];
+        string[] packages = ["Sweeps", "Migrations", "Xunit", "XunitV3", "NUnit", "MSTest", "TUnit", "Tool"];
+        var projects = packages.Select(name => $"Armadillo.Testing.{name}").Prepend("Armadillo.Testing");
         string[] extensions = [".cs", ".html", ".targets"];
         var files = projects.SelectMany(project => Directory.EnumerateFiles(Path.Combine(_sources, project), "*", SearchOption.AllDirectories))
             .Select(path => Path.GetRelativePath(_sources, path))
@@ -60,7 +52,10 @@ public sealed partial class ArchitectureTests
     /// <summary>So that others can write one without this repository.</summary>
     [Fact]
     public void Kits_need_nothing_that_is_internal_to_the_core() => Assert.Equal(
-        ["Armadillo.Testing.Containers", "armadillo", "doomed-host", "Armadillo.Benchmarks"],
+        [
+            "Armadillo.Testing.Sweeps", "Armadillo.Testing.Migrations", "Armadillo.Testing.Containers",
+            "armadillo", "doomed-host", "Armadillo.Benchmarks",
+        ],
         XDocument.Load(Path.Combine(_sources, "Armadillo.Testing", "Armadillo.Testing.csproj")).Descendants("InternalsVisibleTo")
             .Select(friend => friend.Attribute("Include")!.Value).Where(name => !name.EndsWith(".Tests", StringComparison.Ordinal)));
 
@@ -94,14 +89,6 @@ public sealed partial class ArchitectureTests
         Directory.GetDirectories(_sources).SelectMany(FindFiles)
             .Where(path => File.ReadAllText(path).Contains(hook, StringComparison.Ordinal))
             .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
-
-    [Fact]
-    public void Nothing_refers_to_an_add_on() => Assert.Empty(
-        from user in _coreUses.Value
-        from used in user.Value
-        let addOn = used.Key.Split('/')[0]
-        where _addOns.Contains(addOn) && user.Key.Split('/')[0] != addOn
-        select $"{user.Key} uses {used.Key}: {used.Value}");
 
     [Fact]
     public void The_compiled_code_shows_the_call_of_an_extension_method() =>
@@ -198,6 +185,12 @@ public sealed partial class ArchitectureTests
         Assert.Empty(files.Except(known));
     }
 
+    /// <summary>Leaves out a project that is only embedded, such as the second build of the adapter for xUnit v3.</summary>
+    private static IEnumerable<string> ReadReferences(string package) =>
+        from reference in XDocument.Load($"{_core}.{package}/Armadillo.Testing.{package}.csproj").Descendants("ProjectReference")
+        where (string?)reference.Attribute("ReferenceOutputAssembly") != "false"
+        select Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value);
+
     /// <summary>Returns one line for each dependency in a cycle back to the first folder, or null.</summary>
     private static IReadOnlyList<string>? FindCycle(
         Dictionary<string, Dictionary<string, string>> uses, IReadOnlyList<string> path, HashSet<string> visited)
@@ -273,7 +266,6 @@ public sealed partial class ArchitectureTests
     /// <summary>The core has its folders in layers, so the layer is part of their names.</summary>
     private static string GetFolder(string[] segments) => segments switch
     {
-        ["MigrationFolders", _, ..] => "MigrationFolders",
         [var layer, var folder, _, ..] when _layers.Contains(layer) => $"{layer}/{folder}",
         [var folder, _, ..] => folder,
         _ => "",

@@ -238,7 +238,7 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
         await fixture.Topology["talker"].SignalAsync(ProcessSignal.Parse("SIGUSR1"));
         await fixture.Topology.WaitAsync(Condition.LogLine("^done$"), fixture.Topology["talker"], TimeSpan.FromMinutes(1));
 
-        await scope.EndAsync(TestOutcome.Failed, new SweepException("broken", isExplained ? ["after COMMIT"] : []));
+        await scope.EndAsync(TestOutcome.Failed, new ExplainedFailure(isExplained));
 
         Assert.Contains("| line 200 of many", test.Output, StringComparison.Ordinal);
         Assert.Equal(!isExplained, test.Output.Contains("| line 100 of many", StringComparison.Ordinal));
@@ -318,4 +318,9 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
     }
 
     private Task<TestScope> BeginAsync(string name, params object[] fixtures) => _run.BeginAsync(new FakeTest(name), typeof(object), fixtures, []);
+
+    private sealed class ExplainedFailure(bool isExplained) : Exception, Callbacks.IExplainedFailure
+    {
+        public bool IsExplained => isExplained;
+    }
 }

@@ -125,7 +125,7 @@ public static class HookBoundary
         }
     }
 
-    /// <summary>The public exceptions of this library describe the user's servers or settings, and never an error of its own.</summary>
+    /// <summary>The public exceptions of the core and of sweeps describe the user's servers or settings, and never our own error.</summary>
     internal static bool IsDeliberate(Exception error)
     {
         if (error is OperationCanceledException cancellation)

@@ -70,7 +70,7 @@ public sealed class MariaDbMigrationTests(ForeignServer foreign) : IAsyncLifetim
     }
 
     [Theory]
-    [InlineData("D~O~ ~0~;~", "main.sql: the text is UTF-16")]
+    [InlineData("D~O~ ~0~;~", "main.sql, line 1: the text contains a zero byte")]
     [InlineData("\u00ff\u00feD~~\u00d8;~", "main.sql, line 1: the text is not valid UTF-16")]
     [InlineData("SET NAMES latin1;\nsource wide.sql", "wide.sql: the text is UTF-16")]
     [InlineData("CREATE TABLE t (c text); LOAD DATA LOCAL INFILE 'rows.csv' INTO TABLE t", "rows.csv, line 2 is the first")]

@@ -73,42 +73,39 @@ public sealed class ApplicationFilesTests : IDisposable
     }
 
     [Fact]
-    public async Task Latin_1_in_comments_and_replaced_variables_does_not_matter()
+    public async Task Settings_in_UTF_16_keep_their_text()
     {
-        const string Text = "# für Zürich\nA=1 # größer\nB=\"#\" # größer\nDATABASE_URL=zürich\n";
-        await File.WriteAllTextAsync(Path.Combine(Source, "release", ".env"), Text, Encoding.Latin1);
+        const string Text = "# für Zürich\r\n\r\nA=\"ä\r\nö\"\r\nDATABASE_URL=zürich\r\n";
+        await File.WriteAllTextAsync(Path.Combine(Source, "release", ".env"), Text, Encoding.Unicode);
         var files = await CopyAsync(Spec with { WorkingDirectory = "current" });
 
         await files.WriteVariablesAsync(_variables, CancellationToken.None);
 
-        Assert.Equal("DATABASE_URL=\"test\"", File.ReadLines(Path.Combine(files.CurrentCopy!, "release", ".env")).Last());
+        var written = await File.ReadAllTextAsync(Path.Combine(files.CurrentCopy!, "release", ".env"));
+        Assert.Equal("# für Zürich\n\nA=\"ä\nö\"\nDATABASE_URL=\"test\"\n", written);
     }
 
     [Theory]
-    [InlineData("latin1", "A=1\nCITY=Zürich\n", "line 2: the text is not valid UTF-8")]
-    [InlineData("latin1", "CITY=\"a # Zürich\"\n", "line 1: the text is not valid UTF-8")]
-    [InlineData("utf-16", "A=1\n", "line 1: the text contains a zero byte")]
-    public async Task A_variable_in_another_encoding_is_refused(string encoding, string text, string problem)
+    [InlineData("latin1", "A=1\nCITY=Zürich\n")]
+    [InlineData("utf-16", "A=1\n")]
+    public async Task Settings_in_another_encoding_are_refused(string encoding, string text)
     {
         await File.WriteAllBytesAsync(Path.Combine(Source, ".env"), Encoding.GetEncoding(encoding).GetBytes(text));
         var files = await CopyAsync(Spec);
 
         var refusal = await Assert.ThrowsAsync<SpecException>(() => files.WriteVariablesAsync(_variables, CancellationToken.None));
 
-        Assert.Contains($"{Path.Combine(Source, ".env")}, {problem}", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"{Path.Combine(Source, ".env")}: the text is not valid UTF-8", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     [NeedsNoServer]
-    public void A_description_may_have_Latin_1_only_in_comments()
+    public void A_description_in_Latin_1_is_refused()
     {
         var path = Path.Combine(Source, "app.json");
-        File.WriteAllText(path, "{\n  // für Zürich\n  \"start\": [\"true\"]\n}", Encoding.Latin1);
-        Assert.Equal(["true"], ApplicationFile.Read(path).Start);
-
         File.WriteAllText(path, "{\n  \"start\": [\"Zürich\"]\n}", Encoding.Latin1);
         var refusal = Assert.Throws<FormatException>(() => ApplicationFile.Read(path));
-        Assert.StartsWith($"{path}, line 2: the text is not valid UTF-8", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{path}: the text is not valid UTF-8", refusal.Message, StringComparison.Ordinal);
     }
 
     private async Task<ApplicationFiles> CopyAsync(ApplicationSpec spec)

@@ -6,11 +6,11 @@ namespace Armadillo.Testing.Tool.Tests;
 public sealed partial class CommandTests
 {
     [Fact]
-    public async Task A_description_in_Latin_1_is_refused_with_its_line()
+    public async Task A_description_in_Latin_1_is_refused_with_its_name()
     {
         await File.WriteAllTextAsync(Spec, "{\n  \"program\": \"Zürich\"\n}", Encoding.Latin1);
 
-        Assert.Contains("pair.json, line 2: the text is not valid UTF-8", (await RunAsync("up", Spec)).Error, StringComparison.Ordinal);
+        Assert.Contains("pair.json: the text is not valid UTF-8", (await RunAsync("up", Spec)).Error, StringComparison.Ordinal);
     }
 
     [Fact]

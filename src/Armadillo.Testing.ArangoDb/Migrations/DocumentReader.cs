@@ -1,8 +1,6 @@
-using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Unicode;
 
 namespace Armadillo.Testing.ArangoDb.Migrations;
 
@@ -104,8 +102,8 @@ internal sealed class DocumentReader : IDisposable
         }
         catch (DecoderFallbackException e)
         {
-            var problem = "the text is not valid in the encoding that its byte order mark announces. Save the file as UTF-8.";
-            throw CreateException(_nextLine, problem, e);
+            var problem = $"the text is not valid UTF-8, in or after line {_nextLine}. Save the file as UTF-8.";
+            throw new MigrationException($"{_file.Name}: {problem}", e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
@@ -121,17 +119,6 @@ internal sealed class DocumentReader : IDisposable
 
     /// <summary>Leaves out the position, which counts from zero.</summary>
     private static string Describe(JsonException exception) => exception.Message.Split(" LineNumber:")[0];
-
-    private static int FindInvalidByte(ReadOnlySpan<byte> text)
-    {
-        var index = 0;
-        while (Rune.DecodeFromUtf8(text[index..], out _, out var length) == OperationStatus.Done)
-        {
-            index += length;
-        }
-
-        return index;
-    }
 
     /// <returns>False when the buffer holds no further complete object.</returns>
     private bool TryReadBuffered()
@@ -155,13 +142,6 @@ internal sealed class DocumentReader : IDisposable
             if (!JsonDocument.TryParseValue(ref reader, out _document))
             {
                 return false;
-            }
-
-            var text = Unread[..(int)reader.BytesConsumed];
-            if (!Utf8.IsValid(text))
-            {
-                var problem = "the text is not valid UTF-8; it may be Latin-1 or another code page. Save the file as UTF-8.";
-                throw CreateException(GetLine(FindInvalidByte(text)), problem);
             }
 
             Consume(ref reader);

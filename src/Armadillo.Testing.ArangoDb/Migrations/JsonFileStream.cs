@@ -10,73 +10,52 @@ internal sealed class JsonFileStream : IDisposable
     /// <summary>The header and the trailer of gzip.</summary>
     private const int MinGzipLength = 18;
 
-    private static readonly UTF8Encoding _utf8 = new(encoderShouldEmitUTF8Identifier: true);
+    private const int BlockLength = 16 * 1024;
 
-    // The byte order mark of little-endian UTF-32 begins with that of UTF-16, so the order matters.
-    private static readonly Encoding[] _encodings =
-    [
-        _utf8,
-        new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),
-        new UTF32Encoding(bigEndian: true, byteOrderMark: true, throwOnInvalidCharacters: true),
-        new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
-        new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
-    ];
-
-    private readonly Stream _stream;
-
-    /// <summary>The length that a gzip file states for its content, modulo 2^32; null when it cannot be compared.</summary>
-    private readonly uint? _statedLength;
-    private long _length;
+    private readonly StreamReader _reader;
+    private readonly Encoder _encoder = Encoding.UTF8.GetEncoder();
+    private readonly char[] _characters = new char[BlockLength];
+    private readonly byte[] _bytes = new byte[Encoding.UTF8.GetMaxByteCount(BlockLength)];
+    private ReadOnlyMemory<byte> _unread;
 
     public JsonFileStream(string path)
     {
-        _statedLength = ReadGzipLength(path);
-        var start = new byte[4];
-        using (var probe = Open(path, isCompressed: _statedLength is not null))
-        {
-            start = start[..probe.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)];
-        }
-
-        _stream = Open(path, isCompressed: _statedLength is not null);
-        if (Array.Find(_encodings, candidate => start.AsSpan().StartsWith(candidate.Preamble)) is not { } encoding)
-        {
-            return;
-        }
-
-        _length = encoding.Preamble.Length;
-        _stream.ReadExactly(start, 0, encoding.Preamble.Length);
-        if (encoding != _utf8)
-        {
-            _stream = Encoding.CreateTranscodingStream(_stream, encoding, _utf8);
-            _statedLength = null;
-        }
+        var gzipLength = ReadGzipLength(path);
+        var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+        Stream content = gzipLength is { } length ? new CompleteGZipStream(file, length) : file;
+        var strictUtf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+        _reader = new StreamReader(content, strictUtf8, detectEncodingFromByteOrderMarks: true, BlockLength);
     }
 
     /// <summary>Fills a buffer, and returns fewer bytes only at the end of the file.</summary>
     /// <exception cref="InvalidDataException">The compressed data is damaged or incomplete.</exception>
-    /// <exception cref="DecoderFallbackException">The text is not valid in the encoding that its byte order mark announces.</exception>
+    /// <exception cref="DecoderFallbackException">The text is not valid UTF-8.</exception>
     public int Read(Span<byte> buffer)
     {
-        var count = _stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
-        _length += count;
-
-        // GZipStream takes a file that was cut off for a complete one. Its last four bytes are then no length. A file of several
-        // members states the length of the last one, which is smaller than the whole.
-        if (count < buffer.Length && _statedLength > _length)
+        var filled = 0;
+        while (filled < buffer.Length)
         {
-            throw new InvalidDataException("the compressed file is incomplete");
+            if (_unread.IsEmpty)
+            {
+                var length = _reader.ReadBlock(_characters);
+                if (length == 0)
+                {
+                    break;
+                }
+
+                _unread = _bytes.AsMemory(0, _encoder.GetBytes(_characters.AsSpan(0, length), _bytes, flush: false));
+            }
+
+            var count = Math.Min(_unread.Length, buffer.Length - filled);
+            _unread.Span[..count].CopyTo(buffer[filled..]);
+            _unread = _unread[count..];
+            filled += count;
         }
 
-        return count;
+        return filled;
     }
 
-    public void Dispose() => _stream.Dispose();
-
-    private static Stream Open(string path, bool isCompressed)
-    {
-        var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
-        return isCompressed ? new GZipStream(file, CompressionMode.Decompress) : file;
-    }
+    public void Dispose() => _reader.Dispose();
 
     /// <returns>Null for a file that is not compressed.</returns>
     private static uint? ReadGzipLength(string path)
@@ -96,5 +75,25 @@ internal sealed class JsonFileStream : IDisposable
 
         RandomAccess.Read(file, bytes, length - bytes.Length);
         return BinaryPrimitives.ReadUInt32LittleEndian(bytes);
+    }
+
+    /// <summary>Refuses a file that was cut off, which its base takes for a complete one. Such a file ends with no length.</summary>
+    /// <param name="file">The compressed file.</param>
+    /// <param name="statedLength">The length that it states for its last member, modulo 2^32. The whole cannot be shorter.</param>
+    private sealed class CompleteGZipStream(Stream file, uint statedLength) : GZipStream(file, CompressionMode.Decompress)
+    {
+        private long _length;
+
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            var readCount = base.Read(buffer, offset, count);
+            _length += readCount;
+            if (readCount == 0 && _length < statedLength)
+            {
+                throw new InvalidDataException("the compressed file is incomplete");
+            }
+
+            return readCount;
+        }
     }
 }

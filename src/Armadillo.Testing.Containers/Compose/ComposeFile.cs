@@ -33,7 +33,7 @@ internal sealed class ComposeFile(ComposeSource source, ComposeProblems problems
     /// <exception cref="SpecException">It cannot be read, or is not YAML.</exception>
     internal IReadOnlyList<ComposeNode> Load()
     {
-        var text = ComposeText.ReadFile(source.File, problems);
+        var text = ComposeText.ReadFile(source.File);
         var parser = new Parser(new StringReader(text));
         var stream = new YamlStream();
         try

@@ -24,24 +24,16 @@ internal static partial class ComposeText
 
     /// <summary>Returns the text of a file in an encoding that <see cref="TextFile"/> accepts.</summary>
     /// <exception cref="SpecException">It cannot be read, or has another encoding.</exception>
-    internal static string ReadFile(string file, ComposeProblems problems)
+    internal static string ReadFile(string file)
     {
-        byte[] bytes;
         try
         {
-            bytes = File.ReadAllBytes(file);
+            return TextFile.Read(file);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             throw new SpecException("Compose", [e.Message], e);
         }
-
-        if (TextFile.FindProblem(bytes, out var text) is var (line, problem))
-        {
-            throw problems.CreateException(file, line, problem);
-        }
-
-        return text;
     }
 
     /// <summary>Returns an absolute path. The home directory may be written as <c>~</c>.</summary>

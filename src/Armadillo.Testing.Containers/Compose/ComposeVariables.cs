@@ -30,7 +30,7 @@ internal sealed partial class ComposeVariables(Func<string, string?> getOuterVal
     internal static Dictionary<string, string> ReadFile(string file, bool isRaw, Func<string, string?> getVariable, ComposeProblems problems)
     {
         var variables = new Dictionary<string, string>(StringComparer.Ordinal);
-        var text = ComposeText.ReadFile(file, problems).ReplaceLineEndings("\n");
+        var text = ComposeText.ReadFile(file).ReplaceLineEndings("\n");
         for (var position = 0; position < text.Length;)
         {
             var match = (isRaw ? RawVariable() : Variable()).Match(text, position);

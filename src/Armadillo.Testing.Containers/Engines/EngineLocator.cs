@@ -148,11 +148,8 @@ internal static class EngineLocator
     {
         try
         {
-            return JsonNode.Parse(TextFile.ReadLeniently(file)) ?? new JsonObject();
-        }
-        catch (InvalidDataException e)
-        {
-            throw new ProcessLaunchException(e.Message, e);
+            // The docker command also replaces invalid bytes in its files.
+            return JsonNode.Parse(File.ReadAllText(file)) ?? new JsonObject();
         }
         catch (System.Text.Json.JsonException e)
         {

@@ -81,18 +81,9 @@ internal static class BuildContext
 
     private static string Clean(string pattern) => (pattern.StartsWith("./", StringComparison.Ordinal) ? pattern[2..] : pattern).Trim('/');
 
-    /// <exception cref="InvalidDataException">A rule is in another encoding, so it would not exclude its files.</exception>
-    private static IReadOnlyList<(Regex Pattern, bool Includes)> ReadRules(string file)
-    {
-        if (!File.Exists(file))
-        {
-            return [];
-        }
-
-        var lines = File.ReadAllLines(file);
-        TextFile.ThrowIfMisread(string.Concat(lines.Where(line => !line.TrimStart().StartsWith('#'))), file);
-        return ParseRules(lines);
-    }
+    /// <exception cref="InvalidDataException">The file has another encoding, so a rule might not exclude its files.</exception>
+    private static IReadOnlyList<(Regex Pattern, bool Includes)> ReadRules(string file) =>
+        File.Exists(file) ? ParseRules(TextFile.Read(file).Split('\r', '\n')) : [];
 
     /// <summary>One asterisk matches within a directory, two match across directories. Everything below a match matches too.</summary>
     private static Regex ToRegex(string pattern)

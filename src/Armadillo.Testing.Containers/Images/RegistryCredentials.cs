@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Callbacks;
-using Armadillo.Testing.Kits;
 using Armadillo.Testing.Processes;
 using Docker.DotNet.Models;
 
@@ -23,7 +22,7 @@ internal static class RegistryCredentials
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".docker");
         var file = Path.Combine(directory, "config.json");
         return await FindInAsync($"the variable {Variable}", () => Environment.GetEnvironmentVariable(Variable)).ConfigureAwait(false)
-            ?? await FindInAsync(file, () => File.Exists(file) ? TextFile.ReadLeniently(file) : null).ConfigureAwait(false)
+            ?? await FindInAsync(file, () => File.Exists(file) ? File.ReadAllText(file) : null).ConfigureAwait(false)
             ?? new AuthConfig();
 
         async Task<AuthConfig?> FindInAsync(string source, Func<string?> read)
@@ -35,7 +34,7 @@ internal static class RegistryCredentials
                     : null;
             }
             catch (Exception e) when (e is System.Text.Json.JsonException or IOException or UnauthorizedAccessException or FormatException
-                or InvalidDataException or Win32Exception or TimeoutException or InvalidOperationException)
+                or Win32Exception or TimeoutException or InvalidOperationException)
             {
                 // The image may be public; if it is not, the registry's error follows this line.
                 report($"the credentials for {registry} in {source} cannot be used: {e.Message}");

@@ -13,24 +13,16 @@ internal static partial class ScriptEncoding
 {
     public const string Remedy = "Save the file as UTF-8, or name its encoding at the top, for example with 'SET NAMES latin1;'.";
 
-    /// <summary>Removes a byte order mark, and converts UTF-16 and UTF-32, which the client cannot read. Other bytes stay.</summary>
-    public static ScriptFile ReadFile(string path)
-    {
-        var head = ReadHead(path);
-        if (HasWideMark(head) || head.StartsWith(Encoding.UTF8.Preamble))
-        {
-            return NameFile(path, () => ScriptFile.Decode(path, SqlDialect.Backticks));
-        }
+    private const int HeadLength = 4;
 
-        ThrowIfWide(head, path);
-        return NameFile(path, () => ScriptFile.Read(path, SqlDialect.Backticks));
-    }
+    /// <summary>Removes a byte order mark, and converts UTF-16 and UTF-32, which the client cannot read. Other bytes stay.</summary>
+    public static ScriptFile ReadFile(string path) => NameFile(path, () => ScriptFile.Decode(path, SqlDialect.Backticks));
 
     /// <summary>Reads a file as the client does for <c>source</c>. Of UTF-16 and UTF-32, the bytes that prove it are enough.</summary>
     public static byte[] ReadIncludedFile(string path)
     {
         var head = ReadHead(path);
-        return HasWideMark(head) ? head : Encoding.Latin1.GetBytes(NameFile(path, () => ScriptFile.Read(path, SqlDialect.Backticks)).Text);
+        return IsWide(head) ? head : Encoding.Latin1.GetBytes(NameFile(path, () => ScriptFile.Read(path, SqlDialect.Backticks)).Text);
     }
 
     /// <summary>Puts the name of the file before a message that begins with a line number.</summary>
@@ -46,10 +38,10 @@ internal static partial class ScriptEncoding
         }
     }
 
-    /// <summary>Refuses UTF-16 and UTF-32 in a file that is not converted. In both, its first character has a zero byte.</summary>
+    /// <summary>Refuses UTF-16 and UTF-32 in a file that is not converted.</summary>
     public static void ThrowIfWide(byte[] script, string name)
     {
-        if (HasWideMark(script) || script is [0, ..] or [_, 0, ..])
+        if (IsWide(script))
         {
             throw new InvalidDataException($"{name}: the text is UTF-16 or UTF-32, which the client cannot read. Save the file as UTF-8.");
         }
@@ -112,14 +104,15 @@ internal static partial class ScriptEncoding
     public static string? FindReplacement(byte[] output) =>
         ReplacementWarning().Match(Encoding.UTF8.GetString(output)) is { Success: true } warning ? warning.Value : null;
 
-    private static bool HasWideMark(byte[] file) => file is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, 0, 0xFE, 0xFF, ..];
+    /// <summary>SQL begins with ASCII, so UTF-16 and UTF-32 have a zero among their first bytes, even after a mark.</summary>
+    private static bool IsWide(byte[] script) => script.Take(HeadLength).Contains((byte)0);
 
     private static int GetLine(byte[] script, int offset) => ScriptFile.GetLine(Encoding.Latin1.GetString(script), offset);
 
     private static byte[] ReadHead(string path)
     {
         using var file = new BinaryReader(File.OpenRead(path));
-        return file.ReadBytes(4);
+        return file.ReadBytes(HeadLength);
     }
 
     private static IEnumerable<int> FindInvalidBytes(byte[] script)

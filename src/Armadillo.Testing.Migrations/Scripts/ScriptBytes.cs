@@ -1,12 +1,13 @@
 using System.IO.Compression;
 using System.Text;
-using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.MigrationFolders.Scripts;
 
 /// <summary>Reads the content of a file without its compression and byte order mark. UTF-16 and UTF-32 become UTF-8.</summary>
 internal static class ScriptBytes
 {
+    private const string Fix = "Save the file as UTF-8.";
+
     public static bool IsCompressed(string path) => path.EndsWith(".gz", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the length of the file without its compression.</summary>
@@ -49,48 +50,47 @@ internal static class ScriptBytes
     /// <exception cref="InvalidDataException">The file cannot be decoded.</exception>
     public static string ReadAll(string path)
     {
-        using var stream = Unpack(path);
+        using var stream = Open(path);
         using var content = new MemoryStream();
-        stream.CopyTo(content);
-        var bytes = content.GetBuffer().AsSpan(0, (int)content.Length);
-        if (bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, ..] or [_, 0, ..])
+        try
         {
-            bytes = Encoding.UTF8.GetBytes(Decode(bytes));
+            stream.CopyTo(content);
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw Explain(e);
         }
 
-        return Encoding.Latin1.GetString(bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes);
+        return Encoding.Latin1.GetString(content.GetBuffer(), 0, (int)content.Length);
     }
 
     /// <summary>Opens the content. Reading invalid UTF-16 or UTF-32 throws <see cref="DecoderFallbackException"/>.</summary>
     /// <exception cref="InvalidDataException">The file is UTF-16 or UTF-32 without a byte order mark.</exception>
     public static Stream Open(string path)
     {
-        Span<byte> head = stackalloc byte[4];
-        using (var probe = Unpack(path))
+        // A script may name its own encoding, so the reader only tells what the mark announces. Without a mark, it stays at Latin-1.
+        using var reader = new StreamReader(Unpack(path), Encoding.Latin1, detectEncodingFromByteOrderMarks: true);
+        Span<char> head = stackalloc char[2];
+        if (head[..reader.ReadBlock(head)].Contains('\0'))
         {
-            head = head[..probe.ReadAtLeast(head, head.Length, throwOnEndOfStream: false)];
+            throw new InvalidDataException($"line 1: the text contains a zero byte, as UTF-16 without a byte order mark does. {Fix}");
         }
 
-        var encoding = TextFile.FindMarkedEncoding(head);
-        if (encoding is null && head is [0, ..] or [_, 0, ..])
-        {
-            _ = Decode(head);
-        }
-
+        var encoding = reader.CurrentEncoding;
         var stream = Unpack(path);
-        stream.ReadExactly(head[..(encoding?.Preamble.Length ?? 0)]);
-        return encoding is null or UTF8Encoding ? stream : Encoding.CreateTranscodingStream(stream, encoding, Encoding.UTF8);
-    }
-
-    private static string Decode(ReadOnlySpan<byte> bytes)
-    {
-        if (TextFile.FindProblem(bytes, out var text) is var (line, problem))
+        stream.ReadExactly(stackalloc byte[encoding.Preamble.Length]);
+        if (encoding is not (UnicodeEncoding or UTF32Encoding))
         {
-            throw new InvalidDataException($"line {line}: {problem}");
+            return stream;
         }
 
-        return text;
+        var strict = Encoding.GetEncoding(encoding.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
+        return Encoding.CreateTranscodingStream(stream, strict, Encoding.UTF8);
     }
+
+    /// <summary>Describes the failure of a stream from <see cref="Open"/>.</summary>
+    public static InvalidDataException Explain(DecoderFallbackException failure) =>
+        new($"line 1: the text is not valid UTF-16 or UTF-32, which its byte order mark announces. {Fix}", failure);
 
     private static Stream Unpack(string path) =>
         IsCompressed(path) ? new GZipStream(File.OpenRead(path), CompressionMode.Decompress) : File.OpenRead(path);

@@ -82,19 +82,19 @@ public sealed class ScriptFile
     /// <param name="placeholder">Matches at the start of a placeholder. The rows with one stay in the text.</param>
     internal static ScriptFile Decode(string path, Func<SqlDialect> getDialect, Regex? placeholder)
     {
-        try
+        if (ScriptBytes.Measure(path) <= MaxSmallLength)
         {
-            if (ScriptBytes.Measure(path) > MaxSmallLength)
-            {
-                return Abridge(path, () => ScriptBytes.Open(path), getDialect(), placeholder);
-            }
-        }
-        catch (DecoderFallbackException)
-        {
-            // Reading the whole file finds the line.
+            return new ScriptFile(ScriptBytes.ReadAll(path), open: null);
         }
 
-        return new ScriptFile(ScriptBytes.ReadAll(path), open: null);
+        try
+        {
+            return Abridge(path, () => ScriptBytes.Open(path), getDialect(), placeholder);
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw ScriptBytes.Explain(e);
+        }
     }
 
     /// <summary>Unlike <see cref="FileInfo.Length"/>, this follows a symbolic link.</summary>

@@ -1,10 +1,9 @@
-using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Postgres.Applications;
 
 /// <summary>The copies of an application's folder. A rebuild makes a new one beside the old one, which stays until the new one runs.</summary>
-internal sealed partial class ApplicationFiles(ApplicationSpec spec, string root)
+internal sealed class ApplicationFiles(ApplicationSpec spec, string root)
 {
     private const string SettingsFile = ".env";
 
@@ -98,9 +97,8 @@ internal sealed partial class ApplicationFiles(ApplicationSpec spec, string root
         }
 
         ThrowIfOutside(path);
-        var keptEntries = await ReadEntriesAsync(path, cancellationToken).ConfigureAwait(false);
+        var keptEntries = ReadEntries(path);
         keptEntries.RemoveAll(entry => variables.ContainsKey(GetVariableName(entry)));
-        ThrowIfMisread(keptEntries, path);
         var text = string.Join('\n', [.. keptEntries, .. variables.Select(variable => $"{variable.Key}={Quote(variable.Value)}"), ""]);
         await SecretFile.WriteAsync(path, text, cancellationToken).ConfigureAwait(false);
     }
@@ -111,12 +109,10 @@ internal sealed partial class ApplicationFiles(ApplicationSpec spec, string root
         if (File.Exists(source) && Path.Combine(WorkingDirectory!, SettingsFile) is var target && File.Exists(target))
         {
             ThrowIfOutside(target);
-            var keptEntries = await ReadEntriesAsync(source, cancellationToken).ConfigureAwait(false);
-            ThrowIfMisread(keptEntries, source);
+            var keptEntries = ReadEntries(source);
             var names = keptEntries.Select(GetVariableName).ToHashSet(StringComparer.Ordinal);
-            var addedEntries = await ReadEntriesAsync(target, cancellationToken).ConfigureAwait(false);
+            var addedEntries = ReadEntries(target);
             addedEntries.RemoveAll(entry => names.Contains(GetVariableName(entry)));
-            ThrowIfMisread(addedEntries, target);
             await SecretFile.WriteAsync(target, string.Join('\n', [.. keptEntries, .. addedEntries, ""]), cancellationToken).ConfigureAwait(false);
         }
     }
@@ -158,19 +154,13 @@ internal sealed partial class ApplicationFiles(ApplicationSpec spec, string root
         return Path.Combine(parent, Path.GetFileName(path));
     }
 
-    /// <summary>Refuses to write back variables that the encoding of their file has changed. Comments do not matter.</summary>
-    private void ThrowIfMisread(List<string> entries, string path)
+    private string ReadSettings(string path)
     {
-        if (!entries.Exists(entry => WithoutComment().Match(entry).ValueSpan.ContainsAny('\uFFFD', '\0')))
-        {
-            return;
-        }
-
         try
         {
             // The user has to fix the original, not the copy.
             var original = Path.Combine(spec.SourceDirectory!, spec.WorkingDirectory, SettingsFile);
-            _ = TextFile.Decode(File.ReadAllBytes(path), Path.GetFullPath(original, AppContext.BaseDirectory));
+            return TextFile.Decode(File.ReadAllBytes(path), Path.GetFullPath(original, AppContext.BaseDirectory));
         }
         catch (InvalidDataException e)
         {
@@ -182,9 +172,10 @@ internal sealed partial class ApplicationFiles(ApplicationSpec spec, string root
     private static string Quote(string value) => value.AsSpan().IndexOfAny("\"\\$\n") >= 0 && !value.Contains('\'', StringComparison.Ordinal) ? $"'{value}'" : $"\"{value}\"";
 
     /// <summary>Reads the variables and the other lines of a file. A value in quotes may have several lines.</summary>
-    private static async Task<List<string>> ReadEntriesAsync(string path, CancellationToken cancellationToken)
+    private List<string> ReadEntries(string path)
     {
-        var lines = await File.ReadAllLinesAsync(path, cancellationToken).ConfigureAwait(false);
+        var content = ReadSettings(path).Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\r', '\n');
+        var lines = content.Length == 0 ? [] : content.Split('\r', '\n');
         var entries = new List<string>();
         for (var index = 0; index < lines.Length; index++)
         {
@@ -203,7 +194,4 @@ internal sealed partial class ApplicationFiles(ApplicationSpec spec, string root
     }
 
     private static string GetVariableName(string entry) => entry.Split('=')[0].Replace("export ", "", StringComparison.Ordinal).Trim();
-
-    [GeneratedRegex("""^("(\\.|[^"\\])*"|'[^']*'|[^#]|(?<=\S)#)*""", RegexOptions.ExplicitCapture)]
-    private static partial Regex WithoutComment();
 }

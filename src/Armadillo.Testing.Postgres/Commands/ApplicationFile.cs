@@ -45,7 +45,7 @@ internal sealed record ApplicationFile
         try
         {
             file = new FileInfo(path).Length <= MaxLength
-                ? JsonSerializer.Deserialize<ApplicationFile>(TextFile.ReadJson(path), _options)
+                ? JsonSerializer.Deserialize<ApplicationFile>(TextFile.Read(path), _options)
                 : throw new FormatException($"{path} is larger than 1 MB, so it is no description of an application.");
         }
         catch (InvalidDataException e)

@@ -29,7 +29,7 @@ internal static class SqlScript
         }
 
         // psql drops the rest of such a line without a message.
-        var zero = script is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] ? 0 : script.IndexOf((byte)0);
+        var zero = script.IndexOf((byte)0);
         return zero < 0 ? null : Describe(
             ScriptFile.GetLine(Encoding.Latin1.GetString(script), zero) - 1,
             "psql cannot read UTF-16, UTF-32 or other text with zero bytes. Save the file as UTF-8.");

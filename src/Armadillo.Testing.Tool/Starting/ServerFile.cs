@@ -15,7 +15,7 @@ internal static class ServerFile
     {
         try
         {
-            var text = TextFile.ReadJson(path);
+            var text = TextFile.Read(path);
             using var document = JsonDocument.Parse(text, new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true });
             var servers = document.RootElement.ValueKind == JsonValueKind.Array ? JsonSerializer.Deserialize<List<ServerDefinition>>(text, _jsonOptions)! : [JsonSerializer.Deserialize<ServerDefinition>(text, _jsonOptions)!];
             return servers.Find(server => server is { Image: null, Port: not null }) is { Port: var port }

@@ -20,11 +20,12 @@ public sealed class DocumentReaderTests
     }
 
     [Theory]
-    [InlineData("latin1", "line 1: the text is not valid UTF-8")]
-    [InlineData("utf-16LE", "UTF-16 without a byte order mark")]
-    public void Another_encoding_is_named_as_the_cause(string name, string expected)
+    [InlineData("latin1", Books, "books.json: the text is not valid UTF-8")]
+    [InlineData("utf-16LE", Books, "books.json: the text is not valid UTF-8")]
+    [InlineData("utf-16LE", "{}", "UTF-16 without a byte order mark")]
+    public void Another_encoding_is_named_as_the_cause(string name, string text, string expected)
     {
-        var problem = Assert.Throws<MigrationException>(() => Read(Encoding.GetEncoding(name).GetBytes(Books)));
+        var problem = Assert.Throws<MigrationException>(() => Read(Encoding.GetEncoding(name).GetBytes(text)));
 
         Assert.Contains(expected, problem.Message, StringComparison.Ordinal);
     }
@@ -58,7 +59,8 @@ public sealed class DocumentReaderTests
     public void Documents_of_any_size_keep_their_text_and_line_across_buffers(string start, string separator, string end)
     {
         var random = new Random(103);
-        var titles = Enumerable.Range(0, 300).Select(_ => new string('é', random.Next(1 << random.Next(17)))).ToList();
+        var titles = Enumerable.Range(0, 300).Select(_ => string.Concat(Enumerable.Repeat("é🦔", random.Next(1 << random.Next(16)))))
+            .ToList();
         var text = start + string.Join(separator, titles.Select(title => $$"""{"title":"{{title}}"}""")) + end;
 
         Assert.Equal(titles.Select((title, index) => (index + 1, title)), Read(Encoding.UTF8.GetBytes(text)));

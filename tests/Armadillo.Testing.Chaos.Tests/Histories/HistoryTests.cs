@@ -81,8 +81,8 @@ public sealed class HistoryTests
     {
         Assert.StartsWith("Line 5 of the history", GetError(Encoding.UTF8.GetBytes(Save() + "{\"client\":1}")), StringComparison.Ordinal);
         Assert.StartsWith("Line 4 of the history", GetError(Encoding.UTF8.GetBytes(Save()[..^9])), StringComparison.Ordinal);
-        Assert.Matches(@"^The history, line \d: the text is not valid UTF-8", GetError(Encoding.Latin1.GetBytes(Save())));
-        Assert.Matches("^The history, line 1: .* UTF-16 without a byte order mark", GetError(Encoding.Unicode.GetBytes(Save())));
+        Assert.Matches("^The history: the text is not valid UTF-8", GetError(Encoding.Latin1.GetBytes(Save())));
+        Assert.Matches("^The history: .* UTF-16 with a byte order mark", GetError(Encoding.Unicode.GetBytes(Save())));
 
         static string GetError(byte[] bytes) => Assert.Throws<FormatException>(() => Load(bytes)).Message;
     }

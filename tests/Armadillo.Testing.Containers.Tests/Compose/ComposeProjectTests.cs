@@ -193,7 +193,7 @@ public sealed class ComposeProjectTests : IDisposable
     }
 
     [Fact]
-    public void Files_of_other_encodings_work_or_name_the_line()
+    public void Files_of_other_encodings_work_or_are_named()
     {
         const string Text = "services:\n  web: { image: shop, environment: { NAME: Käse } }\n";
         File.WriteAllText(GetPath("compose.yaml"), Text.ReplaceLineEndings("\r\n"), System.Text.Encoding.Unicode);
@@ -201,7 +201,7 @@ public sealed class ComposeProjectTests : IDisposable
 
         File.WriteAllText(GetPath("compose.yaml"), Text, System.Text.Encoding.Latin1);
         Assert.StartsWith(
-            $"{GetPath("compose.yaml")}:2: the text is not valid UTF-8", Assert.Single(GetProblems()), StringComparison.Ordinal);
+            $"{GetPath("compose.yaml")}: the text is not valid UTF-8", Assert.Single(GetProblems()), StringComparison.Ordinal);
     }
 
     private IEnumerable<string> GetProblems() => Assert.Throws<SpecException>(new ComposeSpec(GetPath("compose.yaml")).ToTopologySpec).Problems.Order(StringComparer.Ordinal);

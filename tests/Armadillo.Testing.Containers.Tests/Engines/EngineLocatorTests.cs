@@ -34,7 +34,7 @@ public sealed class EngineLocatorTests : IDisposable
 
         File.WriteAllBytes(file, Encoding.Unicode.GetBytes(Configuration));
         var refusal = Assert.Throws<ProcessLaunchException>(() => Find(null));
-        Assert.StartsWith($"{file}, line 1: the text contains a zero byte", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"The file {file} is not valid JSON", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -22,10 +22,9 @@ public sealed class BuildContextTests
         Assert.Equal(isIgnored, BuildContext.IsIgnored(BuildContext.ParseRules(rules.Split('\n')), name));
 
     [Theory]
-    [InlineData("latin1", "# für Zürich\nbin", null)]
-    [InlineData("latin1", "bin\nSchlüssel", "line 2: the text is not valid UTF-8")]
-    [InlineData("utf-16", "secrets", "line 1: the text contains a zero byte")]
-    public async Task A_rule_in_another_encoding_is_refused_but_a_comment_is_not(string encoding, string rules, string? problem)
+    [InlineData("latin1", "bin\nSchlüssel")]
+    [InlineData("utf-16", "secrets")]
+    public async Task Rules_in_another_encoding_are_refused(string encoding, string rules)
     {
         var root = Directory.CreateTempSubdirectory("context-");
         await File.WriteAllBytesAsync(Path.Combine(root.FullName, ".dockerignore"), Encoding.GetEncoding(encoding).GetBytes(rules));
@@ -34,8 +33,7 @@ public sealed class BuildContextTests
             await (await BuildContext.PackAsync(new ImageBuild(root.FullName), CancellationToken.None)).DisposeAsync());
 
         root.Delete(recursive: true);
-        Assert.Equal(problem is null, refusal is null);
-        Assert.Contains(problem ?? "", refusal?.Message ?? "", StringComparison.Ordinal);
+        Assert.Contains(".dockerignore: the text is not valid UTF-8", refusal?.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Several Dockerfiles may share a directory.</summary>

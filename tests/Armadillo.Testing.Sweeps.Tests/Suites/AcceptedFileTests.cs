@@ -89,28 +89,30 @@ public sealed class AcceptedFileTests : IDisposable
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
     [InlineData("utf-32")]
-    public async Task A_file_keeps_its_encoding_and_its_line_ends(string name)
+    public async Task A_file_keeps_its_text_and_its_line_ends_and_becomes_UTF_8(string name)
     {
         var encoding = Encoding.GetEncoding(name);
         await File.WriteAllTextAsync(FilePath, $"[\r\n{Reviewed}\r\n]\r\n", encoding);
 
         await new EntryWriter(FilePath).AddAsync([_new, Finding("POST /a")]);
 
-        byte[] expected = [.. encoding.GetPreamble(), .. encoding.GetBytes($"[\r\n{Reviewed},\r\n{Added}\r\n]\r\n")];
+        var expected = Encoding.UTF8.GetBytes($"[\r\n{Reviewed},\r\n{Added}\r\n]\r\n");
         Assert.Equal(expected, await File.ReadAllBytesAsync(FilePath));
         Assert.Equal("Geprüft.", AcceptedFindings.Load(FilePath).Use(Finding("POST /a"))?.Reason);
     }
 
     [Fact]
-    public async Task A_comment_in_a_code_page_keeps_its_bytes()
+    public async Task A_file_with_a_comment_in_a_code_page_opens_and_is_not_rewritten()
     {
-        var comment = Encoding.Latin1.GetBytes("// Geprüft\n[");
-        await File.WriteAllBytesAsync(FilePath, [.. comment, (byte)']']);
+        var content = Encoding.Latin1.GetBytes($"// Geprüft\n[{Reviewed}]");
+        await File.WriteAllBytesAsync(FilePath, content);
+        var writer = new EntryWriter(FilePath);
 
-        await new EntryWriter(FilePath).AddAsync([_new]);
+        await writer.AddAsync([_new]);
 
-        Assert.Equal(comment, (await File.ReadAllBytesAsync(FilePath))[..comment.Length]);
-        Assert.True(AcceptedFindings.Load(FilePath).Contains(_new));
+        Assert.True(AcceptedFindings.Load(FilePath).Contains(Finding("POST /a")));
+        Assert.EndsWith("Save the file as UTF-8.", writer.Failure, StringComparison.Ordinal);
+        Assert.Equal(content, await File.ReadAllBytesAsync(FilePath));
     }
 
     [Fact]

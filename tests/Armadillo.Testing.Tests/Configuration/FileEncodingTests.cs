@@ -23,21 +23,16 @@ public sealed class FileEncodingTests : IDisposable
     }
 
     [Theory]
-    [InlineData("latin1", "line 2: the text is not valid UTF-8")]
-    [InlineData("utf-16", "line 1: the text contains a zero byte")]
-    public void Another_encoding_is_refused(string encoding, string problem)
+    [InlineData("latin1", Settings)]
+    [InlineData("latin1", "{} // für Zürich")]
+    [InlineData("utf-16", "{}")]
+    public void Another_encoding_is_refused(string encoding, string text)
     {
-        Write(encoding, Settings);
+        Write(encoding, text);
 
-        Assert.StartsWith($"<dir>/armadillo.json, {problem}", Assert.Single(_configuration.GetProblems()), StringComparison.Ordinal);
-    }
+        var problem = Assert.Single(_configuration.GetProblems());
 
-    [Fact]
-    public void Latin_1_in_a_comment_does_not_matter()
-    {
-        Write("latin1", "{\n  // für Zürich\n  \"MaxKeptDirectories\": 3, /* größer */\n} // schön");
-
-        Assert.Equal(3, _configuration.GetOptions().MaxKeptDirectories);
+        Assert.StartsWith("<dir>/armadillo.json: the text is not valid UTF-8", problem, StringComparison.Ordinal);
     }
 
     private void Write(string encoding, string text) =>

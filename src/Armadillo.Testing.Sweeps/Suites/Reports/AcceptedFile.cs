@@ -6,8 +6,8 @@ using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 
-/// <summary>The content of a file of accepted findings. Adding entries keeps every byte that the user has written.</summary>
-internal sealed partial class AcceptedFile
+/// <summary>The content of a file of accepted findings. Adding entries keeps all text that the user has written.</summary>
+internal sealed partial class AcceptedFile(string text)
 {
     private static readonly JsonSerializerOptions _json = new(JsonSerializerDefaults.Web)
     {
@@ -20,43 +20,21 @@ internal sealed partial class AcceptedFile
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     };
 
-    /// <summary>The byte order mark of UTF-32 begins with that of UTF-16, so it comes first.</summary>
-    private static readonly Encoding[] _encodings =
-    [
-        Encoding.UTF32, new UTF32Encoding(bigEndian: true, byteOrderMark: true), Encoding.Unicode, Encoding.BigEndianUnicode, Encoding.UTF8,
-    ];
-
-    private readonly Encoding _encoding;
-    private readonly byte[] _byteOrderMark;
-
-    /// <summary>A file without a byte order mark is not decoded, because its comments may be in any code page.</summary>
-    private readonly byte[] _utf8;
-
-    public AcceptedFile(byte[] content)
-    {
-        var marked = Array.Find(_encodings, encoding => content.AsSpan().StartsWith(encoding.Preamble));
-        _encoding = marked ?? Encoding.UTF8;
-        _byteOrderMark = marked?.GetPreamble() ?? [];
-        _utf8 = Convert(_encoding, Encoding.UTF8, content[_byteOrderMark.Length..]);
-        if (string.IsNullOrWhiteSpace(Encoding.UTF8.GetString(_utf8)))
-        {
-            _utf8 = Encoding.UTF8.GetBytes($"[]{Environment.NewLine}");
-        }
-    }
+    private readonly byte[] _utf8 = Encoding.UTF8.GetBytes(string.IsNullOrWhiteSpace(text) ? $"[]{Environment.NewLine}" : text);
 
     public static string Format(AcceptedFinding entry) => JsonSerializer.Serialize(entry, _json);
 
     /// <exception cref="JsonException">The file is no array of entries.</exception>
     public List<AcceptedFinding> ReadEntries()
     {
-        var entries = JsonSerializer.Deserialize<List<AcceptedFinding?>>(Encoding.UTF8.GetString(_utf8), _json) ?? [];
+        var entries = JsonSerializer.Deserialize<List<AcceptedFinding?>>(_utf8, _json) ?? [];
         return [.. entries.Select((entry, index) => Normalize(entry ?? throw new JsonException($"Entry {index + 1} is null.")))];
 
         static AcceptedFinding Normalize(AcceptedFinding entry) =>
             new(entry.Route.Trim(), entry.Sweep.Trim().ToLowerInvariant(), entry.Finding.Trim(), entry.Reason.Trim());
     }
 
-    /// <summary>Returns the content with further entries at its end, one on each line.</summary>
+    /// <summary>Returns the content as UTF-8, with further entries at its end, one on each line.</summary>
     /// <exception cref="JsonException">The file is no array.</exception>
     public byte[] Append(IEnumerable<AcceptedFinding> entries)
     {
@@ -68,10 +46,8 @@ internal sealed partial class AcceptedFile
         var comma = lastEntryEnd is null || hasComma ? ""u8 : ","u8;
         var lines = string.Join($",{lineEnd}", entries.Select(entry => $"  {Format(entry)}"));
         var added = Encoding.UTF8.GetBytes($"{(comments.EndsWith((byte)'\n') ? "" : lineEnd)}{lines}{lineEnd}");
-        return [.. _byteOrderMark, .. Convert(Encoding.UTF8, _encoding, [.. head, .. comma, .. comments, .. added, .. _utf8[arrayEnd..]])];
+        return [.. head, .. comma, .. comments, .. added, .. _utf8[arrayEnd..]];
     }
-
-    private static byte[] Convert(Encoding from, Encoding to, byte[] bytes) => from.Equals(to) ? bytes : Encoding.Convert(from, to, bytes);
 
     [GeneratedRegex(@"//[^\r\n]*|/\*.*?\*/", RegexOptions.Singleline)]
     private static partial Regex Comment();

@@ -81,7 +81,8 @@ internal sealed class AcceptedFindings
     {
         try
         {
-            return new AcceptedFile(File.ReadAllBytes(path)).ReadEntries();
+            // A stored file must open even if its comments and reasons are in a code page.
+            return new AcceptedFile(File.ReadAllText(path)).ReadEntries();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Sweeps.Suites;
@@ -39,7 +40,7 @@ internal sealed class EntryWriter(string path)
             Append(target, unsaved);
             _saved = _saved.Union(unsaved);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)
         {
             Failure = e.Message;
         }
@@ -65,7 +66,8 @@ internal sealed class EntryWriter(string path)
     /// <summary>The file is read again, because another process or its user may have changed it since the run began.</summary>
     private void Append(string target, List<AcceptedFinding> findings)
     {
-        var file = new AcceptedFile(File.Exists(target) ? File.ReadAllBytes(target) : []);
+        // Text in a code page is refused, because writing it back would destroy it.
+        var file = new AcceptedFile(File.Exists(target) ? TextFile.Read(target) : "");
         var present = new AcceptedFindings(target, file.ReadEntries());
         var missing = findings.FindAll(finding => !present.Contains(finding));
         if (missing.Count > 0)

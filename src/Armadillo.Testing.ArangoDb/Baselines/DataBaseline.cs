@@ -252,7 +252,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
         foreach (var user in claims.List(DeploymentClaims.User).Except(_claimedUsers))
         {
-            await _system.DeleteAsync(DatabaseClient.GetPath("user", user), cancellationToken).ConfigureAwait(false);
+            await _system.DeleteAsync(ApiRoute.Of("user", user), cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -325,7 +325,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         else
         {
             pass.ChangedObjects.Enqueue(ResetPass.DescribeDatabase(database.Name));
-            await _system.DeleteAsync(DatabaseClient.GetPath("database", database.Name), cancellationToken).ConfigureAwait(false);
+            await _system.DeleteAsync(ApiRoute.Of("database", database.Name), cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
@@ -54,7 +55,7 @@ internal sealed class DataDump(ArangoServer server, KeyCounters keys, ResetExclu
         var properties = await keys.ReadPropertiesAsync(database, collection, cancellationToken).ConfigureAwait(false);
         Add(name, properties, "error", "code", "id", "globallyUniqueId", "objectId");
 
-        var indexes = await database.GetAsync($"index?collection={Uri.EscapeDataString(collection)}", cancellationToken)
+        var indexes = await database.GetAsync(ApiRoute.Indexes(collection), cancellationToken)
             .ConfigureAwait(false);
         foreach (var index in indexes["indexes"]!.AsArray())
         {
@@ -81,7 +82,7 @@ internal sealed class DataDump(ArangoServer server, KeyCounters keys, ResetExclu
 
         foreach (var view in (await database.GetAsync("view", cancellationToken).ConfigureAwait(false))["result"]!.AsArray())
         {
-            var path = $"{DatabaseClient.GetPath("view", $"{view!["name"]}")}/properties";
+            var path = $"{ApiRoute.Of("view", $"{view!["name"]}")}/properties";
             var properties = await database.GetAsync(path, cancellationToken).ConfigureAwait(false);
             Add($"{database.Name}, view", StoredViews.GetDefinition(properties));
         }
@@ -93,7 +94,7 @@ internal sealed class DataDump(ArangoServer server, KeyCounters keys, ResetExclu
         {
             Add("user", user!);
             var name = $"{user!["user"]}";
-            var levels = await system.GetAsync($"{DatabaseClient.GetPath("user", name)}/database?full=true", cancellationToken)
+            var levels = await system.GetAsync($"{ApiRoute.Of("user", name)}/database?full=true", cancellationToken)
                 .ConfigureAwait(false);
             foreach (var (database, entry) in levels["result"]!.AsObject())
             {

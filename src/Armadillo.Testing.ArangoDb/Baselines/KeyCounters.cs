@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
@@ -28,7 +29,7 @@ internal sealed class KeyCounters(ArangoTopology arango)
         return properties;
     }
 
-    private static string GetPath(string collection) => $"{DatabaseClient.GetPath("collection", collection)}/properties";
+    private static string GetPath(string collection) => ApiRoute.Of("collection", collection, "properties");
 
     /// <summary>Such a collection has one shard, whose leader generates the keys. A coordinator does not know the counter.</summary>
     private static async Task<JsonNode?> AskLeaderAsync(

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Search;
 using Armadillo.Testing.Kits;
 
@@ -80,7 +81,7 @@ internal sealed class ResetPass(ResetExclusions exclusions, bool keepsNewObjects
     public Task TruncateAsync(DatabaseClient database, string collection, CancellationToken cancellationToken)
     {
         ChangedCollections.Enqueue(database.Qualify(collection));
-        var path = $"{DatabaseClient.GetPath("collection", collection)}/truncate?compact=false";
+        var path = $"{ApiRoute.Of("collection", collection)}/truncate?compact=false";
         return database.SendAsync(HttpMethod.Put, path, null, cancellationToken);
     }
 

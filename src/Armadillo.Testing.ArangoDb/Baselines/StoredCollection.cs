@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Wire;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
@@ -33,9 +34,9 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
 
     private string Description => ResetPass.DescribeCollection(database.Name, name);
 
-    private string PropertiesPath => $"{DatabaseClient.GetPath("collection", name)}/properties";
+    private string PropertiesPath => ApiRoute.Of("collection", name, "properties");
 
-    private string IndexesPath => $"index?collection={Uri.EscapeDataString(name)}";
+    private string IndexesPath => ApiRoute.Indexes(name);
 
     public static bool IsDistributedLikeAnother(JsonNode properties) => $"{properties["distributeShardsLike"]}".Length > 0;
 
@@ -79,7 +80,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
         {
             if ($"{index["type"]}" == "inverted" && analyzers.AreUsedBy(index) && !IsKept(id, index, pass))
             {
-                var request = database.DeleteAsync(DatabaseClient.GetPath("index", name, id), cancellationToken);
+                var request = database.DeleteAsync(ApiRoute.Of("index", name, id), cancellationToken);
                 await pass.ChangeAsync($"index {index["name"]} of {Description}", request).ConfigureAwait(false);
             }
         }
@@ -110,7 +111,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
             }
 
             pass.ChangedObjects.Enqueue(description);
-            await database.DeleteAsync(DatabaseClient.GetPath("index", name, id), cancellationToken).ConfigureAwait(false);
+            await database.DeleteAsync(ApiRoute.Of("index", name, id), cancellationToken).ConfigureAwait(false);
         }
 
         await _documents.RestoreAsync(pass, count, cancellationToken).ConfigureAwait(false);
@@ -167,7 +168,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name, Key
     {
         try
         {
-            await database.DeleteAsync(DatabaseClient.GetPath("collection", name), cancellationToken).ConfigureAwait(false);
+            await database.DeleteAsync(ApiRoute.Of("collection", name), cancellationToken).ConfigureAwait(false);
         }
         catch (ArangoRequestException e) when (e.Response is { } refusal)
         {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Wire;
 using Armadillo.Testing.Kits;
 
@@ -148,7 +149,7 @@ internal sealed class StoredDatabase(DatabaseClient database, KeyCounters keys)
 
         if (exists)
         {
-            await pass.ChangeAsync(description, system.DeleteAsync(DatabaseClient.GetPath("database", Name), cancellationToken))
+            await pass.ChangeAsync(description, system.DeleteAsync(ApiRoute.Of("database", Name), cancellationToken))
                 .ConfigureAwait(false);
         }
 
@@ -162,17 +163,17 @@ internal sealed class StoredDatabase(DatabaseClient database, KeyCounters keys)
 
     private async Task EmptyAsync(string name, ResetPass pass, CancellationToken cancellationToken)
     {
-        var path = DatabaseClient.GetPath("collection", name);
+        var path = ApiRoute.Of("collection", name);
         var description = ResetPass.DescribeCollection(database.Name, name);
         pass.KeptObjects.Enqueue(description);
-        var indexes = await database.GetAsync($"index?collection={Uri.EscapeDataString(name)}", cancellationToken).ConfigureAwait(false);
+        var indexes = await database.GetAsync(ApiRoute.Indexes(name), cancellationToken).ConfigureAwait(false);
         pass.AddInvertedIndexes(database.Name, name, indexes["indexes"]!.AsArray());
         foreach (var index in indexes["indexes"]!.AsArray().Where(index => $"{index!["type"]}" is not ("primary" or "edge")))
         {
             var (id, indexDescription) = ($"{index!["id"]}", $"index {index["name"]} of {description}");
             if (pass.IsOfTests(DeclaredObjects.Index(database.Name, id)))
             {
-                var request = database.DeleteAsync(DatabaseClient.GetPath("index", name, id.Split('/')[^1]), cancellationToken);
+                var request = database.DeleteAsync(ApiRoute.Of("index", name, id.Split('/')[^1]), cancellationToken);
                 await pass.ChangeAsync(indexDescription, request).ConfigureAwait(false);
                 continue;
             }
@@ -199,7 +200,7 @@ internal sealed class StoredDatabase(DatabaseClient database, KeyCounters keys)
         foreach (var name in names)
         {
             pass.ChangedObjects.Enqueue(ResetPass.DescribeCollection(database.Name, name));
-            var path = DatabaseClient.GetPath("collection", name);
+            var path = ApiRoute.Of("collection", name);
             var properties = await database.GetAsync($"{path}/properties", cancellationToken).ConfigureAwait(false);
             collections.Add((name.StartsWith('_') ? $"{path}?isSystem=true" : path, StoredCollection.IsDistributedLikeAnother(properties)));
         }

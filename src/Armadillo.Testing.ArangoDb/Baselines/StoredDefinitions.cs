@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
@@ -42,7 +43,7 @@ internal abstract class StoredDefinitions(DatabaseClient database, string kind, 
     }
 
     protected Task RemoveAsync(string name, ResetPass pass, CancellationToken cancellationToken) =>
-        pass.ChangeAsync(Describe(name), database.DeleteAsync(DatabaseClient.GetPath(route, name), cancellationToken));
+        pass.ChangeAsync(Describe(name), database.DeleteAsync(ApiRoute.Of(route, name), cancellationToken));
 
     protected Task CreateAsync(string name, JsonObject body, ResetPass pass, CancellationToken cancellationToken) =>
         pass.ChangeAsync(Describe(name), database.SendAsync(HttpMethod.Post, route, body, cancellationToken));

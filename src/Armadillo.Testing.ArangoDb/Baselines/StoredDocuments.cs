@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
@@ -165,7 +166,7 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
         foreach (var batch in keys.Chunk(BatchSize))
         {
             var body = new JsonArray([.. batch.Select(key => new JsonObject { ["_key"] = key })]);
-            await database.SendAsync(HttpMethod.Delete, DatabaseClient.GetPath("document", collection), body, cancellationToken)
+            await database.SendAsync(HttpMethod.Delete, ApiRoute.Of("document", collection), body, cancellationToken)
                 .ConfigureAwait(false);
         }
     }
@@ -174,7 +175,7 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
     private async Task<Dictionary<string, string>> WriteAsync(HttpMethod method, List<string> keys, CancellationToken cancellationToken)
     {
         // With isRestore, the server takes any key, and applies neither the schema nor computed values: buildBatchOptions in Methods.cpp.
-        var path = $"{DatabaseClient.GetPath("document", collection)}?returnNew=true&isRestore=true";
+        var path = $"{ApiRoute.Of("document", collection)}?returnNew=true&isRestore=true";
         var errors = new Dictionary<string, string>();
         foreach (var batch in keys.Chunk(BatchSize))
         {

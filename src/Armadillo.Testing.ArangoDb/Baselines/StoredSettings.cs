@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
@@ -25,7 +26,7 @@ internal sealed class StoredSettings(ArangoTopology arango, ArangoServer entryPo
         var tracking =
             from server in OpenTransactions.ListOwners(arango, entryPoint)
             from database in databases
-            select ReadAsync(server, $"/_db/{Uri.EscapeDataString(database)}/_api/query/properties", cancellationToken);
+            select ReadAsync(server, $"{ApiRoute.Database(database)}/_api/query/properties", cancellationToken);
         _settings = [.. (await Task.WhenAll(logLevels.Concat(tracking)).ConfigureAwait(false)).OfType<Setting>()];
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
@@ -26,7 +27,7 @@ internal sealed class StoredUsers(DatabaseClient system)
         foreach (var name in current.Keys.Except(_users.Keys))
         {
             pass.ChangedObjects.Enqueue($"user {name}");
-            await system.DeleteAsync(DatabaseClient.GetPath("user", name), cancellationToken).ConfigureAwait(false);
+            await system.DeleteAsync(ApiRoute.Of("user", name), cancellationToken).ConfigureAwait(false);
         }
 
         foreach (var name in _users.Keys)
@@ -122,7 +123,7 @@ internal sealed class StoredUsers(DatabaseClient system)
         }
 
         pass.ChangedObjects.Enqueue($"user {name}");
-        var path = DatabaseClient.GetPath("user", name);
+        var path = ApiRoute.Of("user", name);
         var patched = await system.SendAsync(HttpMethod.Patch, path, stored.Settings, cancellationToken).ConfigureAwait(false);
 
         // PATCH merges, and PUT would clear the password.
@@ -145,10 +146,10 @@ internal sealed class StoredUsers(DatabaseClient system)
             }
 
             pass.ChangedObjects.Enqueue($"the permissions of user {name}");
-            var path = DatabaseClient.GetPath("user", name, "database", scope.Database);
+            var path = ApiRoute.Of("user", name, "database", scope.Database);
             if (scope.Collection is not null)
             {
-                path = DatabaseClient.GetPath(path, scope.Collection);
+                path = ApiRoute.Of("user", name, "database", scope.Database, scope.Collection);
             }
 
             if (level is null)

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
 
@@ -86,5 +87,5 @@ internal sealed class StoredViews(DatabaseClient database) : StoredDefinitions(d
         return definitions;
     }
 
-    private static string GetPropertiesPath(string name) => $"{DatabaseClient.GetPath(Route, name)}/properties";
+    private static string GetPropertiesPath(string name) => ApiRoute.Of(Route, name, "properties");
 }

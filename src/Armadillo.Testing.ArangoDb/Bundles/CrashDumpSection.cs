@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Bundles;
@@ -33,7 +34,9 @@ internal sealed class CrashDumpSection(KitServers<ArangoTopology> topologies) : 
             return [];
         }
 
-        var dumps = await Task.WhenAll(ids.Select(async id => (Id: id, Dump: await GetAsync(server, $"/_admin/crashes/{Uri.EscapeDataString($"{id}")}", cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false);
+        var requests = ids.Select(async id =>
+            (Id: id, Dump: await GetAsync(server, ApiRoute.Of("/_admin/crashes", $"{id}"), cancellationToken).ConfigureAwait(false)));
+        var dumps = await Task.WhenAll(requests).ConfigureAwait(false);
         return [.. dumps.SelectMany(dump => (dump.Dump?["files"] as JsonObject ?? []).Select(file => $"{server.Name}: {dump.Id}/{file.Key}\n{Shorten($"{file.Value}")}"))];
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Topologies;
 
 namespace Armadillo.Testing.ArangoDb.Cleanup;
@@ -56,7 +57,7 @@ internal sealed class DatabaseItemCheck(
             : [listedDatabase];
         foreach (var database in databases)
         {
-            var itemPath = $"{GetPath(database)}/{Uri.EscapeDataString(name)}{removeQueryString}";
+            var itemPath = ApiRoute.Database(database) + ApiRoute.Of(path, name) + removeQueryString;
             await DataRequests.DeleteAsync(topology, itemPath, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -97,11 +98,10 @@ internal sealed class DatabaseItemCheck(
         }
 
         var servers = IsKeptByCoordinators ? OpenTransactions.ListOwners(topology, first) : [first];
-        var listPath = GetPath(database) + (IsKeptByCoordinators ? OpenTransactions.GetListQuery(first) : listQueryString);
+        var query = IsKeptByCoordinators ? OpenTransactions.GetListQuery(first) : listQueryString;
+        var listPath = ApiRoute.Database(database) + path + query;
         var responses = await Task.WhenAll(servers.Select(server => DataRequests.GetAsync(server, listPath, cancellationToken)))
             .ConfigureAwait(false);
         return responses.OfType<JsonNode>().SelectMany(response => parseItems(response, database)).Select(item => $"{database}/{item}");
     }
-
-    private string GetPath(string database) => $"/_db/{Uri.EscapeDataString(database)}{path}";
 }

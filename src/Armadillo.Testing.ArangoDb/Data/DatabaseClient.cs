@@ -27,10 +27,6 @@ internal sealed class DatabaseClient(ArangoServer server, string name)
         return [.. names.Select(database => new DatabaseClient(server, database))];
     }
 
-    /// <summary>Returns a path below <c>/_api</c> in which the names stay text.</summary>
-    public static string GetPath(string route, params IEnumerable<string> names) =>
-        string.Join('/', names.Select(Uri.EscapeDataString).Prepend(route));
-
     /// <summary>Returns whether a collection holds the data of clients, and is not excluded.</summary>
     public bool IsTracked(string collection, ResetExclusions exclusions) =>
         !_serverCollections.Contains(collection) && !exclusions.Contains(collection, Qualify(collection));
@@ -49,7 +45,7 @@ internal sealed class DatabaseClient(ArangoServer server, string name)
 
     public async Task<JsonNode> SendAsync(HttpMethod method, string path, JsonNode? body, CancellationToken cancellationToken)
     {
-        var response = await server.SendOrThrowAsync(method, $"/_db/{Uri.EscapeDataString(name)}/_api/{path}", body, cancellationToken)
+        var response = await server.SendOrThrowAsync(method, $"{ApiRoute.Database(name)}/_api/{path}", body, cancellationToken)
             .ConfigureAwait(false);
         return response.Json ?? new JsonObject();
     }
@@ -63,14 +59,14 @@ internal sealed class DatabaseClient(ArangoServer server, string name)
     /// <summary>Returns a value that changes with every write to a document of the collection.</summary>
     public async Task<string> GetChecksumAsync(string collection, CancellationToken cancellationToken)
     {
-        var path = $"{GetPath("collection", collection)}/checksum?withRevisions=true";
+        var path = $"{ApiRoute.Of("collection", collection)}/checksum?withRevisions=true";
         return (await GetAsync(path, cancellationToken).ConfigureAwait(false))["checksum"]!.ToString();
     }
 
     /// <summary>Returns what shows a change of the collection without reading its documents.</summary>
     public async Task<CollectionStamp> GetStampAsync(string collection, CancellationToken cancellationToken)
     {
-        var path = GetPath("collection", collection);
+        var path = ApiRoute.Of("collection", collection);
         var revision = await GetAsync($"{path}/revision", cancellationToken).ConfigureAwait(false);
         var count = await GetAsync($"{path}/count", cancellationToken).ConfigureAwait(false);
         return new CollectionStamp(revision["id"]!.ToString(), revision["revision"]!.ToString(), (long)count["count"]!);

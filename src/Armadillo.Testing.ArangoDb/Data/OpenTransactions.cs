@@ -1,3 +1,5 @@
+using Armadillo.Testing.ArangoDb.Http;
+
 namespace Armadillo.Testing.ArangoDb.Data;
 
 /// <summary>The stream transactions that were begun on one single server or coordinator.</summary>
@@ -67,7 +69,7 @@ internal sealed class OpenTransactions(ArangoServer server)
         {
             try
             {
-                await database.DeleteAsync(DatabaseClient.GetPath("transaction", id), cancellationToken).ConfigureAwait(false);
+                await database.DeleteAsync(ApiRoute.Of("transaction", id), cancellationToken).ConfigureAwait(false);
                 return true;
             }
             catch (ArangoRequestException e) when (e.Response?.Status is 404 or 409)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Data;
 
@@ -22,7 +23,7 @@ internal sealed class RunningQueries(ArangoServer server, TimeProvider time)
         {
             try
             {
-                await new DatabaseClient(server, query.Database).DeleteAsync(DatabaseClient.GetPath("query", query.Id), cancellationToken)
+                await new DatabaseClient(server, query.Database).DeleteAsync(ApiRoute.Of("query", query.Id), cancellationToken)
                     .ConfigureAwait(false);
             }
             catch (ArangoRequestException e) when (e.Response?.Status == 404)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Databases;
 
@@ -27,7 +28,7 @@ internal sealed class DatabaseRequests(
     {
         ArgumentException.ThrowIfNullOrEmpty(collection);
         ArgumentNullException.ThrowIfNull(documents);
-        var route = $"document/{Uri.EscapeDataString(collection)}";
+        var route = ApiRoute.Of("document", collection);
         var response = await SendOrThrowAsync(HttpMethod.Post, route, documents, cancellationToken).ConfigureAwait(false);
 
         // In an array each document has its own result, and the status says nothing about them.

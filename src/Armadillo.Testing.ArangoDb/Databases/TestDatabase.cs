@@ -121,7 +121,7 @@ public sealed class TestDatabase : IRecordableResource
     {
         ArgumentException.ThrowIfNullOrEmpty(collection);
         ArgumentNullException.ThrowIfNull(definition);
-        var route = $"index?collection={Uri.EscapeDataString(collection)}";
+        var route = ApiRoute.Indexes(collection);
         return Requests.SendOrThrowAsync(HttpMethod.Post, route, definition, cancellationToken);
     }
 
@@ -213,7 +213,7 @@ public sealed class TestDatabase : IRecordableResource
     private HttpClient LogIn(HttpClient client)
     {
         client.Timeout = TimeSpan.FromSeconds(100);
-        client.BaseAddress = new Uri(Endpoints[0], $"/_db/{Uri.EscapeDataString(Name)}/");
+        client.BaseAddress = new Uri(Endpoints[0], $"{ApiRoute.Database(Name)}/");
         client.DefaultRequestHeaders.Authorization = Token is null
             ? new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{User}:{Password}")))
             : new AuthenticationHeaderValue("bearer", Token);

@@ -48,7 +48,7 @@ internal sealed class DatabaseLease(DatabaseLogin login, Uri endpoint, ArangoHtt
 
             if (login.IsRequired)
             {
-                var route = $"user/{Uri.EscapeDataString(login.User)}/database/{Uri.EscapeDataString(login.Database)}";
+                var route = ApiRoute.Of("user", login.User, "database", login.Database);
                 foreach (var level in createsUser ? [route, $"{route}/*"] : new[] { route })
                 {
                     await SendAsync(HttpMethod.Put, level, new JsonObject { ["grant"] = "rw" }, cancellationToken).ConfigureAwait(false);
@@ -80,7 +80,7 @@ internal sealed class DatabaseLease(DatabaseLogin login, Uri endpoint, ArangoHtt
     {
         try
         {
-            await SendAsync(HttpMethod.Delete, $"{kind}/{Uri.EscapeDataString(name)}", null, CancellationToken.None).ConfigureAwait(false);
+            await SendAsync(HttpMethod.Delete, ApiRoute.Of(kind, name), null, CancellationToken.None).ConfigureAwait(false);
         }
         catch (ArangoRequestException e) when (e.Response?.Status == NotFound)
         {

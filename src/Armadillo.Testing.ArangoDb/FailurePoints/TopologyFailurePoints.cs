@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RequestFailures;
@@ -320,7 +321,7 @@ internal sealed class TopologyFailurePoints(
     }
 
     // The whole name, including "::", is one segment of the path.
-    private static string GetPathBelowRoot(string name) => $"failat/{Uri.EscapeDataString(name)}";
+    private static string GetPathBelowRoot(string name) => ApiRoute.Of("failat", name);
 
     private async Task<ArangoResponse> SendOrThrowAsync(ArangoServer server, HttpMethod method, string path, CancellationToken cancellationToken)
     {

@@ -25,7 +25,7 @@ internal sealed class ClaimsHandler(DeploymentClaims claims, HttpMessageHandler 
         {
             if (database == SystemDatabase)
             {
-                var own = $"/_db/{Uri.EscapeDataString(claims.MainDatabase)}/{string.Join('/', route)}{request.RequestUri.Query}";
+                var own = $"{ApiRoute.Database(claims.MainDatabase)}/{string.Join('/', route)}{request.RequestUri.Query}";
                 request.RequestUri = new Uri(request.RequestUri, path.VersionPrefix + own);
             }
             else if (!isReading && !claims.Contains(DeploymentClaims.Database, database))
@@ -132,8 +132,7 @@ internal sealed class ClaimsHandler(DeploymentClaims claims, HttpMessageHandler 
     private async Task<HttpResponseMessage> FindAsync(
         HttpRequestMessage request, string kind, string name, CancellationToken cancellationToken)
     {
-        var escaped = Uri.EscapeDataString(name);
-        var path = kind == DeploymentClaims.User ? $"/_api/user/{escaped}" : $"/_db/{escaped}/_api/database/current";
+        var path = kind == DeploymentClaims.User ? ApiRoute.Of("/_api/user", name) : $"{ApiRoute.Database(name)}/_api/database/current";
         using var question = new HttpRequestMessage(HttpMethod.Get, new Uri(request.RequestUri!, path));
         question.Headers.Authorization = request.Headers.Authorization;
         return await base.SendAsync(question, cancellationToken).ConfigureAwait(false);

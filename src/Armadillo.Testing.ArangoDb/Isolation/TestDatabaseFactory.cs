@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Databases;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Migrations;
 using Armadillo.Testing.ArangoDb.Topologies;
 
@@ -55,7 +56,7 @@ internal static class TestDatabaseFactory
         topology.DefaultDatabase.OfAllTests.TryRemove(database.Name, out _);
         database.Close();
         topology.DatabaseNames.AddTestDatabase(database.Name);
-        var path = $"/_api/database/{Uri.EscapeDataString(database.Name)}";
+        var path = ApiRoute.Of("/_api/database", database.Name);
         await DataRequests.DeleteAsync(topology, path, CancellationToken.None).ConfigureAwait(false);
         foreach (var user in database.FurtherUsers.Append(database.User))
         {

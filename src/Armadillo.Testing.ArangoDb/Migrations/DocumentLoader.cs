@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Migrations;
 
@@ -247,7 +248,7 @@ internal sealed class DocumentLoader : IDisposable
         if (!_hasForcedKeys)
         {
             _hasForcedKeys = true;
-            var route = $"collection/{Uri.EscapeDataString(_step.Collection!)}/properties";
+            var route = ApiRoute.Of("collection", _step.Collection!, "properties");
             var rules = await _target.Database.Requests.SendOrThrowAsync(HttpMethod.Get, route, null, cancellationToken)
                 .ConfigureAwait(false);
             if (rules["schema"] is not null || rules["computedValues"] is JsonArray { Count: > 0 })
@@ -276,7 +277,7 @@ internal sealed class DocumentLoader : IDisposable
         // As for arangorestore, isRestore keeps the keys where clients may not choose them, and does not compute values again.
         var isRestore = restores ? "true" : "false";
         var overwriteMode = _operation == Operation.InsertOrReplace ? "replace" : "conflict";
-        var path = $"_api/document/{Uri.EscapeDataString(_step.Collection!)}";
+        var path = ApiRoute.Of("_api/document", _step.Collection!);
         using var content = new ReadOnlyMemoryContent(documents);
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         var request = _operation == Operation.Remove

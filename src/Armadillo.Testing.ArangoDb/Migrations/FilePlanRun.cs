@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Migrations;
 
@@ -104,7 +105,7 @@ internal sealed class FilePlanRun(FilePlan plan, MigrationTarget target)
         plan.Collections,
         async (collection, token) =>
         {
-            var route = $"index?collection={Uri.EscapeDataString(collection.Name)}";
+            var route = ApiRoute.Indexes(collection.Name);
             foreach (var index in collection.Indexes.Where(index => includesType($"{index.Body["type"]}")))
             {
                 if ($"{index.Body["type"]}" == "inverted")

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Search;
 
@@ -22,7 +23,7 @@ internal sealed class SearchIndexes(Func<HttpMethod, string, JsonNode?, Cancella
         var indexes = new List<InvertedIndex>();
         foreach (var collection in await ListNamesAsync("collection?excludeSystem=true", cancellationToken).ConfigureAwait(false))
         {
-            var path = $"index?collection={Uri.EscapeDataString(collection)}";
+            var path = ApiRoute.Indexes(collection);
             var response = await sendAsync(HttpMethod.Get, path, null, cancellationToken).ConfigureAwait(false);
             indexes.AddRange(FindInverted(collection, response["indexes"]!.AsArray()));
         }

@@ -64,7 +64,7 @@ public sealed partial class ArangoServer
         var database = _defaultDatabase.Resolve(null);
         return database == DatabaseLogin.SystemDatabase
             ? path
-            : $"{parsed.VersionPrefix}/_db/{Uri.EscapeDataString(database)}/{string.Join('/', parsed.Route)}{path[withoutQuery.Length..]}";
+            : $"{parsed.VersionPrefix}{ApiRoute.Database(database)}/{string.Join('/', parsed.Route)}{path[withoutQuery.Length..]}";
     }
 
     /// <summary>A test's requests pass the link only for its failure points. Otherwise they work during a fault of the link.</summary>
@@ -73,7 +73,7 @@ public sealed partial class ArangoServer
 
     private DatabaseRequests GetRequests(string database, Uri endpoint)
     {
-        var root = $"/_db/{Uri.EscapeDataString(database)}";
+        var root = ApiRoute.Database(database);
         return new DatabaseRequests(
             Name,
             (method, path, body, token) =>

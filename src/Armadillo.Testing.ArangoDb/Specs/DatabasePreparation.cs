@@ -120,7 +120,7 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
             await SetPasswordAsync(system, login.User, login.Password, cancellationToken).ConfigureAwait(false);
         }
 
-        var database = $"user/{Uri.EscapeDataString(login.User)}/database/{Uri.EscapeDataString(login.Database)}";
+        var database = ApiRoute.Of("user", login.User, "database", login.Database);
         foreach (var route in (string[])[database, $"{database}/*"])
         {
             await system.Requests.SendOrThrowAsync(HttpMethod.Put, route, new JsonObject { ["grant"] = "rw" }, cancellationToken)
@@ -129,7 +129,7 @@ internal sealed class DatabasePreparation(ArangoSpec spec, TopologySecrets secre
     }
 
     private static Task<JsonNode> SetPasswordAsync(TestDatabase system, string user, string password, CancellationToken token) => system
-        .Requests.SendOrThrowAsync(HttpMethod.Patch, $"user/{Uri.EscapeDataString(user)}", new JsonObject { ["passwd"] = password }, token);
+        .Requests.SendOrThrowAsync(HttpMethod.Patch, ApiRoute.Of("user", user), new JsonObject { ["passwd"] = password }, token);
 
     /// <returns>False when it exists already, because a template has it.</returns>
     private static async Task<bool> TryCreateAsync(TestDatabase system, string route, JsonObject body, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Authentication;
 using Armadillo.Testing.ArangoDb.Databases;
+using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
 
@@ -92,7 +93,7 @@ public abstract partial class ArangoTopology
     private async Task ThrowIfMissingAsync(
         string database, IReadOnlyDictionary<string, ArangoAccess> collections, CancellationToken cancellationToken)
     {
-        var path = $"/_db/{Uri.EscapeDataString(database)}/_api/database/current";
+        var path = $"{ApiRoute.Database(database)}/_api/database/current";
         if (await DataRequests.GetAsync(this, path, cancellationToken).ConfigureAwait(false) is null)
         {
             throw new ArgumentException($"No running server has a database '{database}'.", nameof(database));

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Topologies;
 
@@ -34,7 +35,7 @@ internal sealed class ReplicaRecovery(ArangoCluster cluster)
     {
         // A write could trigger a failure point from the command line, which is meant for the next test.
         var method = cluster.Spec.GetStartupFailurePoints(ArangoRole.DbServer).Count > 0 ? HttpMethod.Get : HttpMethod.Delete;
-        var path = $"/_db/{Uri.EscapeDataString(shard.Database)}/_api/document/{shard.Name}/armadillo-{Guid.NewGuid():N}";
+        var path = $"{ApiRoute.Database(shard.Database)}/_api/document/{shard.Name}/armadillo-{Guid.NewGuid():N}";
         try
         {
             var response = await server.SendAsync(method, path, null, _probeTimeout, cancellationToken).ConfigureAwait(false);

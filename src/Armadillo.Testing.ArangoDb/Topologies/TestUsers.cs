@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Databases;
+using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Topologies;
 
@@ -31,14 +32,14 @@ internal sealed class TestUsers(ArangoTopology topology)
     public Task DeleteAsync(string user, CancellationToken cancellationToken)
     {
         ImmutableInterlocked.Update(ref _listingUsers, users => users.Remove(user));
-        return DataRequests.DeleteAsync(topology, $"/_api/user/{Uri.EscapeDataString(user)}", cancellationToken);
+        return DataRequests.DeleteAsync(topology, ApiRoute.Of("/_api/user", user), cancellationToken);
     }
 
     /// <summary>Grants access to a database, or to one of its collections.</summary>
     public async Task GrantAsync(string user, ArangoAccess access, string database, string? collection, CancellationToken cancellationToken)
     {
-        var path = $"/_api/user/{Uri.EscapeDataString(user)}/database/{Uri.EscapeDataString(database)}";
-        path = collection is null ? path : $"{path}/{Uri.EscapeDataString(collection)}";
+        string[] scope = collection is null ? [database] : [database, collection];
+        var path = ApiRoute.Of("/_api/user", [user, "database", .. scope]);
         var body = new JsonObject { ["grant"] = access.ToGrant() };
         for (var attempt = 1; ; attempt++)
         {
@@ -63,7 +64,7 @@ internal sealed class TestUsers(ArangoTopology topology)
     /// <summary>Returns the collections of a database, without those of the system.</summary>
     public async Task<IReadOnlyList<string>> ListCollectionsAsync(string database, CancellationToken cancellationToken)
     {
-        var path = $"/_db/{Uri.EscapeDataString(database)}/_api/collection?excludeSystem=true";
+        var path = $"{ApiRoute.Database(database)}/_api/collection?excludeSystem=true";
         var collections = await DataRequests.ListAsync(topology, path, cancellationToken).ConfigureAwait(false);
         return [.. collections.Select(collection => $"{collection["name"]}")];
     }

@@ -17,16 +17,16 @@ internal static class ProgramRun
         startInfo.RedirectStandardOutput = true;
         startInfo.RedirectStandardError = true;
         startInfo.CreateNoWindow = true;
-        var lineLock = new Lock();
         using var process = Process.Start(startInfo)!;
         try
         {
-            var output = ReadAsync(process.StandardOutput);
-            var errors = ReadAsync(process.StandardError);
+            // The reading begins first, because a program may fill its output before it has taken all input.
+            var reading = onLine is null ? process.ReadAllTextAsync(cancellationToken) : ReportLinesAsync(onLine);
             await process.StandardInput.WriteAsync(input.AsMemory(), cancellationToken).ConfigureAwait(false);
             process.StandardInput.Close();
             await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-            return new ProgramResult(process.ExitCode, await output.ConfigureAwait(false), await errors.ConfigureAwait(false));
+            var (output, errors) = await reading.ConfigureAwait(false);
+            return new ProgramResult(process.ExitCode, output, errors);
         }
         finally
         {
@@ -36,30 +36,15 @@ internal static class ProgramRun
             }
         }
 
-        async Task<string> ReadAsync(StreamReader reader)
+        async Task<(string, string)> ReportLinesAsync(Action<string> report)
         {
-            while (onLine is not null && await reader.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
+            await foreach (var line in process.ReadAllLinesAsync(cancellationToken).ConfigureAwait(false))
             {
-                lock (lineLock)
-                {
-                    onLine(line);
-                }
+                report(line.Content);
             }
 
-            return await ReadToEndAsync(reader, cancellationToken).ConfigureAwait(false);
+            return ("", "");
         }
-    }
-
-    /// <summary>On Windows, the pipes of a process are synchronous files: an asynchronous read would block a thread of the pool.</summary>
-    private static Task<string> ReadToEndAsync(StreamReader reader, CancellationToken cancellationToken)
-    {
-        if (reader.BaseStream is not FileStream { IsAsync: false })
-        {
-            return reader.ReadToEndAsync(cancellationToken);
-        }
-
-        return Task.Factory.StartNew(reader.ReadToEnd, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-            .WaitAsync(cancellationToken);
     }
 }
 

@@ -102,7 +102,7 @@ internal sealed class DocumentReader : IDisposable
         }
         catch (DecoderFallbackException e)
         {
-            var problem = $"the text is not valid UTF-8, in or after line {_nextLine}. Save the file as UTF-8.";
+            var problem = $"the text is not valid UTF-8 or UTF-16, in or after line {_nextLine}. Save the file as UTF-8.";
             throw new MigrationException($"{_file.Name}: {problem}", e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)

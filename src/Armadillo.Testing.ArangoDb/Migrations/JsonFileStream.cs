@@ -29,21 +29,16 @@ internal sealed class JsonFileStream : IDisposable
 
     /// <summary>Fills a buffer, and returns fewer bytes only at the end of the file.</summary>
     /// <exception cref="InvalidDataException">The compressed data is damaged or incomplete.</exception>
-    /// <exception cref="DecoderFallbackException">The text is not valid UTF-8.</exception>
+    /// <exception cref="DecoderFallbackException">The text has another encoding, or is damaged.</exception>
     public int Read(Span<byte> buffer)
     {
         var filled = 0;
         while (filled < buffer.Length)
         {
+            _unread = _unread.IsEmpty ? ReadBlock() : _unread;
             if (_unread.IsEmpty)
             {
-                var length = _reader.ReadBlock(_characters);
-                if (length == 0)
-                {
-                    break;
-                }
-
-                _unread = _bytes.AsMemory(0, _encoder.GetBytes(_characters.AsSpan(0, length), _bytes, flush: false));
+                break;
             }
 
             var count = Math.Min(_unread.Length, buffer.Length - filled);
@@ -56,6 +51,19 @@ internal sealed class JsonFileStream : IDisposable
     }
 
     public void Dispose() => _reader.Dispose();
+
+    private ReadOnlyMemory<byte> ReadBlock()
+    {
+        var text = _characters.AsSpan(0, _reader.ReadBlock(_characters));
+
+        // After the mark of UTF-16 or UTF-32, the reader replaces damaged characters instead of throwing.
+        if (_reader.CurrentEncoding is not UTF8Encoding && text.Contains('\uFFFD'))
+        {
+            throw new DecoderFallbackException();
+        }
+
+        return _bytes.AsMemory(0, _encoder.GetBytes(text, _bytes, flush: false));
+    }
 
     /// <returns>Null for a file that is not compressed.</returns>
     private static uint? ReadGzipLength(string path)

@@ -30,6 +30,16 @@ public sealed class DocumentReaderTests
         Assert.Contains(expected, problem.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Half_of_a_surrogate_pair_in_UTF_16_is_refused()
+    {
+        byte[] content = [.. Encoding.Unicode.GetBytes("\uFEFF{\"title\":\""), 0x00, 0xD8, .. Encoding.Unicode.GetBytes("a\"}")];
+
+        var problem = Assert.Throws<MigrationException>(() => Read(content));
+
+        Assert.Contains("not valid UTF-8 or UTF-16", problem.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("[{\"title\":\"a\"},\n7]", "line 2: this is not a JSON object")]
     [InlineData("[{\"title\":\"a\"},\n{\"title\":\"b\"}", "line 2: this is not valid JSON")]

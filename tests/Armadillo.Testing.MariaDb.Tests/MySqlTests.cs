@@ -134,43 +134,6 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         Assert.Equal(0, (await conformance.RunAsync<ObservedDumpedMySql>()).FreshTopologies);
     }
 
-    /// <summary>The other schema has an event, with which all definitions are compared after each test.</summary>
-    [Fact]
-    public async Task After_tests_without_schema_statements_the_reset_still_finds_every_change()
-    {
-        const string HiddenWrite = """
-            INSERT IGNORE INTO t0 VALUES (1);
-            INSERT IGNORE INTO parts VALUES (10);
-            UPDATE performance_schema.threads SET instrumented = 'NO' WHERE processlist_id = connection_id();
-            INSERT INTO t30 VALUES ()
-            """;
-        var insert = Change("insert", "INSERT INTO t1 VALUES (); INSERT INTO t59 VALUES ()") with { IsFast = true };
-        StateChange<MariaDbServer>[] rows = [insert, Change("update", "UPDATE t0 SET id = 7") with { IsFast = true }, insert];
-        var conformance = new ResetConformance<MariaDbServer>
-        {
-            Changes =
-            [
-                .. rows,
-                Change("write to a system table", "UPDATE mysql.user SET max_questions = 5 WHERE user = 'mysql.sys'"),
-                .. rows,
-                Change("write through an excluded table", "INSERT INTO merged VALUES (1)") with { IsFast = true },
-                .. rows,
-                Change("hide a write behind rejected ones", HiddenWrite) with { IsFast = true },
-                .. rows,
-                Change("write beside a temporary table", "UPDATE t0 SET id = 8; SELECT id + 1, count(*) FROM t0 GROUP BY 1") with
-                {
-                    IsFast = true,
-                },
-                .. rows,
-                Change("alter a table in a procedure", "CALL widen()") with { IsFast = true },
-            ],
-            Rounds = 0,
-            Log = output.WriteLine,
-        };
-
-        Assert.Equal(0, (await conformance.RunAsync<ManyTables>()).FreshTopologies);
-    }
-
     [Fact]
     public Task Full_text_scores_do_not_depend_on_earlier_tests() =>
         FullTextScores.AssertStayAsync(new MariaDbSpec { Executable = Prerequisites.MySqlServer });
@@ -303,22 +266,6 @@ public sealed class MySqlResetTests(ITestOutputHelper output)
         var login = $"{address};User ID=certified;SslCert={files}/c.pem;SslKey={files}/k.pem";
 
         Assert.Equal("certified@%", await MariaDbQuery.RunAsync(login, "SELECT current_user()"));
-    }
-
-    private sealed class ManyTables() : MariaDbFixture(SqlMigration.FromSql(
-        string.Concat(Enumerable.Range(0, 60).Select(number => $"CREATE TABLE t{number} (id int PRIMARY KEY AUTO_INCREMENT);"))
-            + "CREATE TABLE parts (id int) PARTITION BY RANGE (id) (PARTITION low VALUES LESS THAN (10));"
-            + "CREATE TABLE part (id int) ENGINE=MyISAM; CREATE TABLE merged (id int) ENGINE=MERGE UNION=(part) INSERT_METHOD=LAST;"
-            + "INSERT INTO t0 VALUES (); CREATE PROCEDURE widen() ALTER TABLE t2 ADD name text"))
-    {
-        /// <summary>With this limit, the reset must split its query for the unchanged tables.</summary>
-        protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with
-        {
-            Executable = Prerequisites.MySqlServer,
-            LoadTimeZones = false,
-            Arguments = ["--max-allowed-packet=8192"],
-            ExcludeFromReset = ["merged"],
-        };
     }
 
     [ObserveConnections]

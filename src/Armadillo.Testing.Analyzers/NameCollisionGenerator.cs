@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Armadillo.Testing.Analyzers;
 
 /// <summary>
-/// Keeps the meaning of a name that the imports of our packages would make ambiguous, such as <c>StackFrame</c> or an
-/// application's <c>Note</c>. An alias wins over imported namespaces, so such a name gets a global alias for the other type.
+/// Keeps the meaning of a name that the imports of our packages would make ambiguous, such as an application's
+/// <c>Condition</c>. An alias wins over imported namespaces, so such a name gets a global alias for the other type.
 /// </summary>
 /// <remarks>
 /// TUnit imports its own <c>Fail</c> into every file. An ambiguous <c>Fail</c> is ours unless a member of TUnit's follows.

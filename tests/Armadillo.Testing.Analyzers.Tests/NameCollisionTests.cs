@@ -6,42 +6,42 @@ public sealed class NameCollisionTests
     private const string Application = """
         namespace Shop
         {
-            public class Note { public string Price; public static Note Empty; }
+            public class Fault { public string Price; public static Fault Empty; }
             public enum Condition { Used }
             public class ExclusiveAccessAttribute(int count) : System.Attribute;
         }
 
         namespace TUnit.Assertions { public static class Fail { public static void Test() { } } }
 
-        namespace Mail { public class Note { public string Subject; } }
+        namespace Mail { public class Fault { public string Subject; } }
         """;
 
-    private const string UsesNote = "using Shop; class A { string M(Note note) => note.Price; }";
+    private const string UsesFault = "using Shop; class A { string M(Fault fault) => fault.Price; }";
 
     [Theory]
-    [InlineData("using System.Diagnostics; class A { object M() => new StackFrame(1).GetMethod(); }")]
-    [InlineData(UsesNote)]
+    [InlineData("using Shop; class A { object M() => new Fault().Price; }")]
+    [InlineData(UsesFault)]
     [InlineData("using Shop; class A { object M() => Condition.Used; }")]
-    [InlineData("using Shop; class A { bool M(object o) => o switch { Note => true, _ => false }; }")]
-    [InlineData("using Shop; class A { Note Note => Note.Empty; }")]
+    [InlineData("using Shop; class A { bool M(object o) => o switch { Fault => true, _ => false }; }")]
+    [InlineData("using Shop; class A { Fault Fault => Fault.Empty; }")]
     [InlineData("using Shop; [ExclusiveAccess(1)] class A;")]
-    [InlineData("global using Shop;", "class A { object M() => Note.Empty; }")]
-    [InlineData(UsesNote, "class B { int M(int Note) => Note; object N() => new C { Note = 1 }; } class C { public int Note; }")]
-    [InlineData(UsesNote, "namespace Mail.Tests; class B { string M(Note note) => note.Subject; }")]
-    [InlineData(UsesNote, "class B { object M(Topology topology, Armadillo.Testing.Note note) => Condition.LogLine(note.Text); }")]
-    [InlineData("class Note { public int Size; }", "class A { int M(Note note) => note.Size; }")]
+    [InlineData("global using Shop;", "class A { object M() => Fault.Empty; }")]
+    [InlineData(UsesFault, "class B { int M(int Fault) => Fault; object N() => new C { Fault = 1 }; } class C { public int Fault; }")]
+    [InlineData(UsesFault, "namespace Mail.Tests; class B { string M(Fault fault) => fault.Subject; }")]
+    [InlineData(UsesFault, "class B { object M(Topology topology, Armadillo.Testing.Fault fault) => Condition.LogLine($\"{fault}\"); }")]
+    [InlineData("class Fault { public int Size; }", "class A { int M(Fault fault) => fault.Size; }")]
     public void A_file_keeps_the_meaning_of_its_names(params string[] files) => Assert.Empty(Compile(files));
 
     [Theory]
-    [InlineData("using Mail; class B { string M(Note note) => note.Subject; }")]
-    [InlineData("using Note = Mail.Note; class B { string M(Note note) => note.Subject; }")]
-    [InlineData("using Armadillo.Testing; class B { object M() => typeof(Note); }")]
+    [InlineData("using Mail; class B { string M(Fault fault) => fault.Subject; }")]
+    [InlineData("using Fault = Mail.Fault; class B { string M(Fault fault) => fault.Subject; }")]
+    [InlineData("using Armadillo.Testing; class B { object M() => typeof(Fault); }")]
     public void A_name_with_two_meanings_gets_no_alias(string other) =>
-        Assert.Contains(Compile([UsesNote, other]), problem => problem.Contains("CS0104", StringComparison.Ordinal));
+        Assert.Contains(Compile([UsesFault, other]), problem => problem.Contains("CS0104", StringComparison.Ordinal));
 
     [Fact]
     public void A_name_that_the_projects_own_imports_make_ambiguous_gets_no_alias() => Assert.Contains(
-        Compile(["global using Armadillo.Testing;", UsesNote], hasImports: false),
+        Compile(["global using Armadillo.Testing;", UsesFault], hasImports: false),
         problem => problem.Contains("CS0104", StringComparison.Ordinal));
 
     [Theory]

@@ -251,10 +251,10 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
     /// <summary>What a project may have before it gets the packages. All of this must still build.</summary>
     private async Task AddExistingCodeAsync()
     {
-        const string Frames = "using System.Diagnostics; class Frames { object? Method => new StackFrame(1).GetMethod(); }";
+        const string Faults = "using Shop; class Faults { object First => Fault.Torn; } namespace Shop { enum Fault { Torn } }";
         const string Link = """System.Reflection.AssemblyMetadata("Docs", "https://example.test/[1]")""";
         const string Quote = """class Quote { public const string Line = "[assembly: ArmadilloTestFramework]"; }""";
-        await WriteAsync("With_xunit", $"// [assembly: ArmadilloTestFramework]\n{Frames}\n{Quote}");
+        await WriteAsync("With_xunit", $"// [assembly: ArmadilloTestFramework]\n{Faults}\n{Quote}");
         AddUserTests(this["With_xunit"], "OwnRegistrationTests");
         Edit(this["With_xunit"], root => root.Add(new XElement("PropertyGroup", new XElement("TreatWarningsAsErrors", true))));
         await WriteAsync("OtherPackages", $"[assembly: {Link}, Armadillo.Testing.ArmadilloTestFramework(Services = null)]");

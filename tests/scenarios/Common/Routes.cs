@@ -1,40 +1,39 @@
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Scenarios;
 
 /// <summary>A server on which a test can leave items behind.</summary>
-public abstract class RouteServer() : ServerFixture("sleep", "1000")
+public abstract class RouteServer(string name) : ServerFixture("sleep", "1000")
 {
+    protected override ServerSpec Configure(ServerSpec spec) => spec with { Name = name };
+
     protected override void ConfigureServices(IServiceCollection services)
     {
         ScenarioRoot.Use(services, "Routes");
-        services.AddSingleton<ILeftoverCheck, LeftFiles>();
+        services.AddKit<ServerSpec, LeftFiles>(static (topology, _) => new LeftFiles(topology.Workspace.Directory))
+            .WithLeftoverCheck($"file of {name}", static (files, _) => files.ListAsync(), static (_, file, _) => DeleteAsync(file));
     }
 
-    private sealed class LeftFiles(ITopologyAccessor accessor) : ILeftoverCheck
+    private static Task DeleteAsync(string file)
     {
-        public string Kind => $"file of {accessor.Topology.Name}";
+        File.Delete(file);
+        return Task.CompletedTask;
+    }
 
-        public Task<IReadOnlyCollection<string>> ListAsync(CancellationToken cancellationToken) =>
-            Task.FromResult<IReadOnlyCollection<string>>(Directory.GetFiles(accessor.Topology.Workspace.Directory, "left-*"));
-
-        public Task RemoveAsync(string item, CancellationToken cancellationToken)
-        {
-            File.Delete(item);
-            return Task.CompletedTask;
-        }
+    private sealed class LeftFiles(string directory)
+    {
+        public Task<IReadOnlyCollection<string>> ListAsync() =>
+            Task.FromResult<IReadOnlyCollection<string>>(Directory.GetFiles(directory, "left-*"));
     }
 }
 
-public class WithBaseline : RouteServer
+public class WithBaseline() : RouteServer("with-baseline")
 {
-    protected override ServerSpec Configure(ServerSpec spec) => spec with { Name = "with-baseline", ResetDataDirectory = true };
+    protected override ServerSpec Configure(ServerSpec spec) => base.Configure(spec) with { ResetDataDirectory = true };
 }
 
-public class WithoutBaseline : RouteServer
-{
-    protected override ServerSpec Configure(ServerSpec spec) => spec with { Name = "without-baseline" };
-}
+public class WithoutBaseline() : RouteServer("without-baseline");
 
 /// <summary>What a test gets, checked on a server with a baseline and on one without. Each subclass reaches them in another way.</summary>
 public abstract class Route

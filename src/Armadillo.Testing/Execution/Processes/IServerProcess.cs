@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 using Armadillo.Testing.Processes;
@@ -82,14 +81,4 @@ internal sealed record CommandResult(int ExitCode, string Output)
 {
     /// <summary>The result of the health check of an image that has none.</summary>
     public static CommandResult NoHealthCheck { get; } = new(0, "the image has no health check");
-}
-
-/// <summary>Identifies a process by PID and start time, because the kernel reuses PIDs.</summary>
-/// <param name="Pid">The process ID.</param>
-/// <param name="StartTicks">The start time as the system counts it: on Linux, clock ticks since boot (proc(5), stat field 22).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ProcessIdentity(int Pid, long StartTicks)
-{
-    /// <inheritdoc/>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"pid {Pid}");
 }

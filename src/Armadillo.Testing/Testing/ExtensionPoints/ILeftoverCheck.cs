@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Armadillo.Testing;
 
 /// <summary>
 /// Finds one kind of thing that a test may leave behind on its servers, for example databases. What exists after a test and did not
 /// exist before it is a leftover of the test. Register it in the container.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILeftoverCheck
+internal interface ILeftoverCheck
 {
     /// <summary>What one item is, for example <c>database</c>.</summary>
     string Kind { get; }

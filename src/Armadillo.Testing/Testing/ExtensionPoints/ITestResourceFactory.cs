@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Armadillo.Testing;
 
 /// <summary>
 /// Creates something isolated on the servers of a topology for each test that asks for it in its constructor, for example a fresh
 /// database. Tests that ask for nothing else of the topology run on it in parallel. Register it in the container as a singleton.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ITestResourceFactory
+internal interface ITestResourceFactory
 {
     /// <summary>The type that test classes ask for.</summary>
     Type Type { get; }

@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Armadillo.Testing;
 
-/// <summary>The topology of the fixture that a service container belongs to. Kits build their services on it.</summary>
+/// <summary>The topology of the fixture that a service container belongs to.</summary>
 [ExclusiveAccess]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ITopologyAccessor
+internal interface ITopologyAccessor
 {
     /// <summary>The running topology.</summary>
     /// <exception cref="InvalidOperationException">The service container belongs to no fixture, or its fixture was not started.</exception>

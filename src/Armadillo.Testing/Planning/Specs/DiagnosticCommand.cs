@@ -1,3 +1,5 @@
+using Armadillo.Testing.Identity;
+
 namespace Armadillo.Testing;
 
 /// <summary>A command that shows the state of a running instance, for example <c>new("redis-cli", "-p", "{port}", "info")</c>.</summary>

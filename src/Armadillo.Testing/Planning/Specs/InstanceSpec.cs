@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Armadillo.Testing.Identity;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Specs;
 

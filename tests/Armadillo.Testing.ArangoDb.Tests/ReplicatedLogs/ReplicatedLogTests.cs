@@ -48,7 +48,13 @@ public sealed class ReplicatedLogTests : IAsyncLifetime
         Assert.Equal([.. servers.Where(s => s != other)], replaced.Participants.Keys);
         Assert.NotEqual(other, replaced.Leader);
 
-        var follower = replaced.Participants.Keys.First(s => s != replaced.Leader);
+        Assert.Contains(other, (await log.AddParticipantAsync(other)).Participants.Keys);
+        var observer = await log.ConfigureParticipantAsync(other, new LogParticipantSettings(AllowedInQuorum: false));
+        Assert.False(observer.Participants[other].AllowedInQuorum);
+        var reduced = await log.RemoveParticipantAsync(other);
+        Assert.DoesNotContain(other, reduced.Participants.Keys);
+
+        var follower = reduced.Participants.Keys.First(s => s != reduced.Leader);
         var excluded = await log.ConfigureParticipantAsync(follower, new LogParticipantSettings(AllowedAsLeader: false));
         Assert.False(excluded.Participants[follower].AllowedAsLeader);
         Assert.Equal(3, (await log.SetWriteConcernAsync(3)).WriteConcern);

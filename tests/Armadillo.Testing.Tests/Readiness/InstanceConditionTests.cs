@@ -88,6 +88,13 @@ public sealed class InstanceConditionTests : IAsyncLifetime
             TimeSpan.FromSeconds(1),
             timeout => topology.WaitAsync(Condition.Http("/", new HttpConditionOptions { Header = "X-Wanted" }), topology["web"], timeout),
             "status 200, no header X-Wanted");
+
+        var length = new HttpConditionOptions { Header = "Content-Length", HeaderValue = "2" };
+        await topology.WaitAsync(Condition.Http("/", length), topology["web"], TimeSpan.FromMinutes(1));
+        await GrowingTimeout.ThrowsAsync<WaitTimeoutException>(
+            TimeSpan.FromSeconds(1),
+            timeout => topology.WaitAsync(Condition.Http("/", length with { HeaderValue = "3" }), topology["web"], timeout),
+            "header Content-Length is 2");
     }
 
     [Fact]

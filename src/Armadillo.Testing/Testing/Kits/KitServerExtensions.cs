@@ -69,11 +69,8 @@ public static class KitServerExtensions
         new(target: null, new RequestScope([.. servers.Select(server => server.Parts.FailurePoints)], database));
 
     /// <summary>Returns whether a failure point is set at the requests to a server, which reaches only those that use its link.</summary>
-    public static bool HasRequestFailurePoints(this Instance instance)
-    {
-        ArgumentNullException.ThrowIfNull(instance);
-        return instance.Parts.Host.RequestPoints.All.Any(point => point.IsOn && point.Scope.Servers.Contains(instance.Parts.FailurePoints));
-    }
+    private static bool HasRequestFailurePoints(this Instance instance) =>
+        instance.Parts.Host.RequestPoints.All.Any(point => point.IsOn && point.Scope.Servers.Contains(instance.Parts.FailurePoints));
 
     /// <summary>Empties the data directory in the container of a stopped server, if that has a copy of the one on this machine.</summary>
     /// <exception cref="InvalidOperationException">The container engine refused.</exception>

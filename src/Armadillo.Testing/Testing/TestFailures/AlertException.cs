@@ -4,8 +4,7 @@ namespace Armadillo.Testing;
 public sealed class AlertException : Exception
 {
     internal AlertException(IReadOnlyList<string> alerts)
-        : base($"The test raised {(alerts.Count == 1 ? "an alert" : $"{alerts.Count} alerts")}: {string.Join("; ", alerts)}.") => Alerts = alerts;
-
-    /// <summary>The alerts, oldest first.</summary>
-    public IReadOnlyList<string> Alerts { get; }
+        : base($"The test raised {(alerts.Count == 1 ? "an alert" : $"{alerts.Count} alerts")}: {string.Join("; ", alerts)}.")
+    {
+    }
 }

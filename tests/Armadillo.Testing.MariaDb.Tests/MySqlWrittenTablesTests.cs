@@ -3,7 +3,7 @@ using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.MariaDb.Tests;
 
-/// <summary>MySQL's reset compares only written tables. A dump would make it compare all, so these tests read the rows themselves.</summary>
+/// <summary>MySQL's reset compares only written tables. A dump would make it compare all, so these tests read the rows.</summary>
 [Needs("mysql")]
 [Slow]
 public sealed class MySqlWrittenTablesTests(SharedSeries<MySqlWrittenTablesTests.ManyTables> series)
@@ -26,7 +26,8 @@ public sealed class MySqlWrittenTablesTests(SharedSeries<MySqlWrittenTablesTests
     [InlineData(HiddenWrite, "SELECT count(*) FROM t30")]
     [InlineData("CALL widen()", "SELECT * FROM t2")]
     [InlineData(
-        "UPDATE mysql.user SET max_questions = 5 WHERE user = 'mysql.sys'", "SELECT max_questions FROM mysql.user WHERE user = 'mysql.sys'")]
+        "UPDATE mysql.user SET max_questions = 5 WHERE user = 'mysql.sys'",
+        "SELECT max_questions FROM mysql.user WHERE user = 'mysql.sys'")]
     public async Task After_ordinary_tests_the_reset_finds_a_change(string change, string query)
     {
         await RunOrdinaryTestsAsync(3);

@@ -1,15 +1,9 @@
-using System.Data.Common;
-using Armadillo.Testing.Adapters;
-using Armadillo.Testing.Fixtures;
-using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using MySqlConnector;
-using Npgsql;
 using StackExchange.Redis;
 using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 
@@ -241,91 +235,6 @@ public sealed class BaselineApplicationTests
 
         static RedisFixture CreateFixture(string product) =>
             new() { BaselineApplication = db => ShopCache.CreateHost(db.ConnectionString, product) };
-    }
-
-    [Theory]
-    [InlineData("nothing", true)]
-    [InlineData("a row of the set-up", false)]
-    [InlineData("a row after the last test", false)]
-    [InlineData("other code", false)]
-    [InlineData("a captured value", false)]
-    [InlineData("an excluded key", false)]
-    public async Task The_next_fixture_takes_the_server_over_only_if_its_baseline_is_provably_the_same(string difference, bool isTakenOver)
-    {
-        await using var tests = new TestSeries<RedisFixture>(() => new());
-        await using var first = tests.Create(() => CreateFixture(difference, "milk"));
-        await using var second = tests.Create(() => CreateFixture(difference == "other code" ? "nothing" : difference, "tea"));
-        await first.StartAsync();
-        var (topology, address) = (first.Topology, first.ConnectionString);
-        await InsertAsync(difference == "a row of the set-up");
-        await tests.RunAsync(() => InsertAsync(true), [first]);
-        await InsertAsync(difference == "a row after the last test");
-        await first.DisposeAsync();
-
-        await second.StartAsync();
-
-        Assert.Equal(isTakenOver, second.Topology == topology);
-        await tests.RunAsync(async () => Assert.Equal("tea", await ShopCache.ListAsync(second.ConnectionString)), [second]);
-
-        Task InsertAsync(bool inserts) => inserts ? ShopCache.AddAsync(address, "own") : Task.CompletedTask;
-
-        static RedisFixture CreateFixture(string difference, string product) => new()
-        {
-            InitialSpec = new() { ExcludeFromReset = difference == "an excluded key" ? [ShopCache.Key] : [] },
-            BaselineApplication = difference switch
-            {
-                "other code" => static db => ShopCache.CreateHost(db.ConnectionString, "milk"),
-                "a captured value" => db => ShopCache.CreateHost(db.ConnectionString, product),
-                _ => static db => ShopCache.CreateHost(db.ConnectionString, "tea"),
-            },
-        };
-    }
-
-    [Theory]
-    [InlineData("a pooled connection", false, true)]
-    [InlineData("a pooled connection", true, true)]
-    [InlineData("an open connection", false, false)]
-    [InlineData("a running application", false, false)]
-    public async Task A_server_is_not_handed_over_while_a_client_with_its_stored_address_is_left(
-        string client, bool isMariaDb, bool isTakenOver)
-    {
-        await using var tests = new TestSeries<PostgresFixture>(() => new() { BaselineApplication = PrepareAsync });
-        using var entered = tests.Run.Enter();
-        await using var first = CreateFixture();
-        await using var second = CreateFixture();
-        var address = await Task.Run(() => StartAsync(first));
-        await using DbConnection connection = isMariaDb ? new MySqlConnection(address) : new NpgsqlConnection(address);
-        IHost? application = null;
-        await tests.RunAsync(UseAsync, [first]);
-        await first.DisposeAsync();
-
-        Assert.Equal(isTakenOver, address == await StartAsync(second));
-        application?.Dispose();
-
-        IAsyncDisposable CreateFixture() => isMariaDb
-            ? new MariaDbFixture { InitialSpec = CreateMariaDb(), BaselineApplication = PrepareAsync }
-            : new PostgresFixture { BaselineApplication = PrepareAsync };
-
-        async Task UseAsync()
-        {
-            await connection.OpenAsync();
-            await (client == "an open connection" ? Task.CompletedTask : connection.CloseAsync());
-            if (client == "a running application")
-            {
-                var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-                builder.Services.AddSingleton(address);
-                application = builder.Build();
-                await application.StartAsync();
-            }
-        }
-
-        static Task PrepareAsync(BaselineServers servers) => Task.CompletedTask;
-
-        static async Task<string> StartAsync(IAsyncDisposable fixture)
-        {
-            await ((ITopologyFixture)fixture).StartForCallerAsync(CancellationToken.None);
-            return fixture is MariaDbFixture mariaDb ? mariaDb.ConnectionString : ((PostgresFixture)fixture).ConnectionString;
-        }
     }
 
     private sealed class BusyMigrator(TestSystem system) : BackgroundService

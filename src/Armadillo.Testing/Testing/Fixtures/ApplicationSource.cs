@@ -1,3 +1,6 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
 namespace Armadillo.Testing.Fixtures;
 
 /// <summary>Creates the application for the baseline of a fixture.</summary>
@@ -5,6 +8,9 @@ namespace Armadillo.Testing.Fixtures;
 /// <param name="CreateAsync">Calls it. The result is null when the code has started and disposed the application itself.</param>
 internal sealed record ApplicationSource(Delegate Code, Func<BaselineServers, CancellationToken, Task<object?>> CreateAsync)
 {
+    /// <summary>Equal for fixtures with the same application: its method, or the delegate if that depends on an object.</summary>
+    public object Identity => CapturesNothing(Code) ? Code.Method : Code;
+
     /// <summary>Returns the form that the fixture has set; null for none.</summary>
     /// <exception cref="InvalidOperationException">It has set both.</exception>
     public static ApplicationSource? Choose(
@@ -21,6 +27,23 @@ internal sealed record ApplicationSource(Delegate Code, Func<BaselineServers, Ca
         }
 
         return create is null ? null : new ApplicationSource(create, (servers, _) => UnwrapAsync(create(servers)));
+    }
+
+    private static bool CapturesNothing(Delegate code)
+    {
+        if (!code.HasSingleTarget)
+        {
+            return false;
+        }
+
+        if (code.Target?.GetType() is not { } type)
+        {
+            return true;
+        }
+
+        // The compiler makes a lambda without captures a method of an object without fields.
+        var fields = type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
+        return fields.Length == 0 && type.IsDefined(typeof(CompilerGeneratedAttribute));
     }
 
     /// <summary>A task is disposable, so the synchronous form accepts one, with a result of any type.</summary>

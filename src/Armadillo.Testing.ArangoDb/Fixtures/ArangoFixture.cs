@@ -75,7 +75,7 @@ public class SingleServerFixture : ArangoFixture<SingleServerSpec, ArangoSingleS
     {
     }
 
-    /// <summary>Creates the fixture of a server whose data is reset after each test.</summary>
+    /// <summary>Creates the fixture of a server with data.</summary>
     /// <param name="migrations">The migrations that prepare its database and each <see cref="TestDatabase"/>.</param>
     protected SingleServerFixture(params IReadOnlyList<ArangoMigration> migrations)
         : base(migrations)
@@ -113,7 +113,7 @@ public class ClusterFixture : ArangoFixture<ClusterSpec, ArangoCluster>
     {
     }
 
-    /// <summary>Creates the fixture of a cluster whose data is reset after each test.</summary>
+    /// <summary>Creates the fixture of a cluster with data.</summary>
     /// <param name="migrations">The migrations that prepare its database and each <see cref="TestDatabase"/>.</param>
     protected ClusterFixture(params IReadOnlyList<ArangoMigration> migrations)
         : base(migrations)

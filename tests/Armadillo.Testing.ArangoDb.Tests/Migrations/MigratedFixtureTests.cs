@@ -93,6 +93,20 @@ public sealed class MigratedFixtureTests
     }
 
     [Fact]
+    public async Task A_fixture_without_migrations_is_shared_and_reset_in_the_same_way()
+    {
+        await using var tests = new TestSeries<Empty>(() => new());
+        await using var other = tests.Create(() => new());
+        await StartAsAdapterAsync(tests.Fixture, other);
+
+        var both = await tests.Run.BeginAsync(new FakeTest("both"), typeof(WithEmptyAndDatabase), [tests.Fixture], []);
+
+        Assert.Same(tests.Fixture.Topology, other.Topology);
+        Assert.False(tests.Fixture.Topology.IsShared());
+        Assert.Empty(await both.EndAsync(TestOutcome.Passed, null));
+    }
+
+    [Fact]
     public async Task Fixtures_with_other_migrations_do_not_share_their_server()
     {
         await using var tests = new TestSeries<Library>(() => new() { More = [ArangoMigration.FromAql("INSERT {} INTO books")] });
@@ -146,6 +160,13 @@ public sealed class MigratedFixtureTests
     private sealed record WithDatabase(TestDatabase Database);
 
     private sealed record WithBoth(Library Fixture, TestDatabase Database);
+
+    private sealed record WithEmptyAndDatabase(Empty Fixture, TestDatabase Database);
+
+    private sealed class Empty : SingleServerFixture
+    {
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { Arangod = Lab.TestedArangod };
+    }
 
     private sealed class Library() : SingleServerFixture(_books)
     {

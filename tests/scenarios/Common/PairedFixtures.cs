@@ -11,5 +11,6 @@ public sealed class PairedCluster : ClusterFixture
 {
     protected override ClusterSpec Configure(ClusterSpec spec) => spec with { Arangod = Arangod.Emulator(), Coordinators = 2 };
 
-    protected override void ConfigureServices(IServiceCollection services) => ScenarioRoot.Use(services, nameof(PairedCluster));
+    protected override void ConfigureServices(IServiceCollection services) =>
+        ScenarioRoot.UseWithOwnServers(services, nameof(PairedCluster));
 }

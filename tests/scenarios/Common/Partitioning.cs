@@ -8,7 +8,8 @@ public sealed class PartitionedAgency : AgencyFixture
 {
     protected override AgencySpec Configure(AgencySpec spec) => spec with { Arangod = Arangod.Emulator(), AllowLinkFaults = true };
 
-    protected override void ConfigureServices(IServiceCollection services) => ScenarioRoot.Use(services, nameof(PartitionedAgency));
+    protected override void ConfigureServices(IServiceCollection services) =>
+        ScenarioRoot.UseWithOwnServers(services, nameof(PartitionedAgency));
 }
 
 /// <summary>A test that isolates the leader without undoing it, and one that needs all agents.</summary>

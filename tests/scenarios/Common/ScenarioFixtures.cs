@@ -16,7 +16,7 @@ public abstract class ScenarioServer : SingleServerFixture
 
     protected override void ConfigureServices(IServiceCollection services)
     {
-        ScenarioRoot.Use(services, RootName);
+        ScenarioRoot.UseWithOwnServers(services, RootName);
         services.Configure<TestOptions>(Configure);
     }
 
@@ -32,7 +32,7 @@ public sealed class ScenarioAgency : AgencyFixture
 
     protected override void ConfigureServices(IServiceCollection services)
     {
-        ScenarioRoot.Use(services, nameof(ScenarioAgency));
+        ScenarioRoot.UseWithOwnServers(services, nameof(ScenarioAgency));
         services.AddScoped<ScopedService>().AddScoped<Clerk>();
     }
 }

@@ -17,4 +17,11 @@ internal static class ScenarioRoot
             options.Crashes.StackTimeout = TimeSpan.Zero;
         });
     }
+
+    /// <summary>Does the same for a fixture whose servers must stop when its adapter disposes it, and not at the end of the run.</summary>
+    public static void UseWithOwnServers(IServiceCollection services, string scenario)
+    {
+        Use(services, scenario);
+        services.Configure<TestOptions>(options => options.Sharing = TopologySharing.Fixture);
+    }
 }

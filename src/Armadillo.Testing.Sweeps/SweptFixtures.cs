@@ -1,6 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 using Armadillo.Testing.Sweeps;
 
 namespace Armadillo.Testing;

@@ -1,8 +1,8 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Hints;
-using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Redis;
+using Armadillo.Testing.Runs;
 using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.Applications.Tests;

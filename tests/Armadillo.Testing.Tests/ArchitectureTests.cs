@@ -92,7 +92,7 @@ public sealed partial class ArchitectureTests
 
     [Fact]
     public void The_compiled_code_shows_the_call_of_an_extension_method() =>
-        Assert.Contains("Testing/DependencyInjection", _coreUses.Value["Testing/Ownership"].Keys);
+        Assert.Contains("Testing/DependencyInjection", _coreUses.Value["Testing/Runs"].Keys);
 
     /// <summary>Users say what they mean with a declaration. A new entry needs a reason that is not to guess that.</summary>
     [Fact]

@@ -1,7 +1,7 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Idle;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps;

@@ -1,4 +1,4 @@
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 
 namespace Armadillo.Testing.Tests.Adapters;
 

@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Reflection.Emit;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 using Xunit.Sdk;
 
 namespace Armadillo.Testing.Tests.Fixtures;

@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Reflection.Emit;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Fixtures;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 using Armadillo.Testing.Tests.Isolation;
 using Armadillo.Testing.Tests.Processes;
 using Microsoft.Extensions.DependencyInjection;

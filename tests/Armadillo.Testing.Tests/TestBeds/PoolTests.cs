@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Hints;
+using Armadillo.Testing.Runs;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.Tests.Processes;
 using Armadillo.Testing.Tests.Time;

@@ -1,7 +1,7 @@
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
-using Armadillo.Testing.TestLifetime;
+using Armadillo.Testing.Runs;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 

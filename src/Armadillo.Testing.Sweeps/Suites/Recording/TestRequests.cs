@@ -1,8 +1,8 @@
 using System.Globalization;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Runs;
 using Armadillo.Testing.TestBeds;
-using Armadillo.Testing.TestLifetime;
 using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Sweeps.Suites;

@@ -1,6 +1,6 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Runs;
 using Armadillo.Testing.Secrets;
-using Armadillo.Testing.TestLifetime;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Reflection;
 using Armadillo.Testing.Callbacks;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 
 namespace Armadillo.Testing.Adapters;
 

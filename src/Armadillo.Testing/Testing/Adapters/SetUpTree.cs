@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Adapters;

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Native;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 
 namespace Armadillo.Testing.Kits;
 

@@ -2,8 +2,8 @@ using System.ComponentModel;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ForeignServers;
-using Armadillo.Testing.Ownership;
 using Armadillo.Testing.Records;
+using Armadillo.Testing.Runs;
 
 namespace Armadillo.Testing.Kits;
 

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 
 namespace Armadillo.Testing.Fixtures;
 

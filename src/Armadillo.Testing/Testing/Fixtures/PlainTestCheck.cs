@@ -1,6 +1,6 @@
 using System.Reflection;
 using Armadillo.Testing.Callbacks;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Fixtures;

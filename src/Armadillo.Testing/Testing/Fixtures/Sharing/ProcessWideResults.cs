@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Reflection;
-using Armadillo.Testing.Ownership;
+using Armadillo.Testing.Runs;
 
 namespace Armadillo.Testing.Fixtures;
 

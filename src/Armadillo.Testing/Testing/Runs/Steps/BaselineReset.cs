@@ -1,0 +1,171 @@
+using System.Diagnostics;
+using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Hints;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.Runs;
+
+/// <summary>Captures the baseline before the first test that has the topology to itself, and returns to it after each such test.</summary>
+internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
+{
+    private TopologyBaseline? _baseline;
+    private IReadOnlyList<Instance> _runningInstances = [];
+    private long _beginTimestamp;
+
+    private TimeSummary? Summary => lease.TestBed.Summary;
+
+    public override async Task BeginAsync()
+    {
+        if (lease.Baseline is not { IsEmpty: false } baseline)
+        {
+            return;
+        }
+
+        var cancellationToken = lease.Run.CancellationToken;
+        await baseline.ConfirmAsync(cancellationToken).ConfigureAwait(false);
+        await CaptureAsync(baseline, cancellationToken).ConfigureAwait(false);
+        _runningInstances = [.. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
+        _baseline = baseline;
+        _beginTimestamp = Stopwatch.GetTimestamp();
+    }
+
+    /// <summary>Captures shared data as it is now, once for each test. Every reset returns to that until the test has ended.</summary>
+    public async Task CaptureSharedDataAsync(CancellationToken cancellationToken)
+    {
+        if (_baseline is not { KeepsData: true } baseline)
+        {
+            return;
+        }
+
+        baseline.KeepsData = false;
+        baseline.Discard();
+        try
+        {
+            await CaptureAsync(baseline, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            baseline.KeepsData = true;
+            await baseline.CaptureAsync(CancellationToken.None).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    public override async Task RestoreAsync(TestEnd end)
+    {
+        if (_baseline is not { } baseline)
+        {
+            return;
+        }
+
+        if (!lease.TestBed.NeedsReplacement)
+        {
+            await lease.CleanUpAsync(end, "the reset", token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
+        }
+    }
+
+    public override async Task EndAsync(TestEnd end)
+    {
+        if (_baseline is not { } baseline)
+        {
+            return;
+        }
+
+        try
+        {
+            await RestoreAsync(end).ConfigureAwait(false);
+        }
+        finally
+        {
+            baseline.KeepsData = lease.SharesData;
+            Summary?.CountTest(Stopwatch.GetElapsedTime(_beginTimestamp));
+        }
+    }
+
+    private static TimeLoss ExplainSlowReset(ResetReport report, TopologyBaseline baseline)
+    {
+        if (report.SchemaChange != SchemaChange.NewTables)
+        {
+            return report.SchemaChange == SchemaChange.None
+                ? TimeLoss.OfSlowPath(report.SlowReason!)
+                : TimeLoss.OfSchemaChange(report.SlowReason!);
+        }
+
+        if (report.HasTestStartedApplication && !baseline.HasStartup)
+        {
+            return TimeLoss.OfStartup(StartupAdvice.Hint);
+        }
+
+        return TimeLoss.OfNewTables(report.SlowReason!);
+    }
+
+    private async Task CaptureAsync(TopologyBaseline baseline, CancellationToken cancellationToken)
+    {
+        var begin = Stopwatch.GetTimestamp();
+        var wasNeverIdle = lease.Topology.Activity.IsNeverIdle;
+        var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+        if (!wasNeverIdle && lease.Topology.Activity.IsNeverIdle)
+        {
+            Summary?.AddSlowStart(lease.TestBed.FixtureName, TimeLoss.NeverIdle, Stopwatch.GetElapsedTime(begin));
+        }
+
+        lines.ForEach(lease.Report);
+    }
+
+    private void CountTime(ResetReport report, TopologyBaseline baseline, TimeSpan time)
+    {
+        var fixture = lease.TestBed.FixtureName;
+        Summary?.CountReset(fixture, time);
+        if (report.WasSlow)
+        {
+            Summary?.AddSlowReset(fixture, HideSecrets(ExplainSlowReset(report, baseline)), time);
+            return;
+        }
+
+        foreach (var cost in report.Costs)
+        {
+            Summary?.AddCost(fixture, HideSecrets(TimeLoss.OfFastPath(cost.Cause)), cost.Time);
+        }
+
+        Summary?.AddCost(fixture, TimeLoss.Restarts, time - report.FastPathTime);
+
+        TimeLoss HideSecrets(TimeLoss loss) => loss with { Cause = lease.Topology.HideSecrets(loss.Cause) };
+    }
+
+    private async Task ResetAsync(TopologyBaseline baseline, TestEnd end, CancellationToken cancellationToken)
+    {
+        var begin = Stopwatch.GetTimestamp();
+        var report = await lease.Topology
+            .CancelOnCrashAsync(token => baseline.Reset.RunAsync(_runningInstances, lease.CleanupTimeout / 2, token), cancellationToken)
+            .ConfigureAwait(false);
+        CountTime(report, baseline, Stopwatch.GetElapsedTime(begin));
+        report.Disconnections.ForEach(action => lease.TestBed.Disconnections.Add($"the reset after {lease.Run.Test.DisplayName} {action}"));
+        if (report.FreshTopologyReason is { } reason)
+        {
+            lease.TestBed.RequestReplacement(reason);
+        }
+
+        // After the reset of a kit, the data is known to be right, so the application is one that cannot start twice.
+        if (report.Crash is { } crash && baseline.Servers.OfType<CallbackBaseline>().FirstOrDefault() is { } server)
+        {
+            var message = $"{crash.Report.Instance} died when it was started again. The reset of {server.Instance.Name} may delete what it "
+                + $"needs, such as the journal of its migrations (with Respawn, set TablesToIgnore).\n{crash.Message}";
+            end.Problems.Add(new TestCleanupException(lease.Topology.Name, message, crash));
+        }
+
+        foreach (var line in report.Lines.Select(lease.Topology.Parts.Secrets.ApplyWithNewFiles))
+        {
+            lease.Topology.Events.Append(new Note($"cleaned up: {line}"));
+            lease.Run.WriteOutput($"[{lease.Topology.Name}] cleaned up after the test: {line}");
+        }
+
+        if (lease.TestBed.Options.VerifyReset && !baseline.KeepsData && !lease.TestBed.NeedsReplacement
+            && await baseline.FindDifferencesAsync(cancellationToken).ConfigureAwait(false) is [_, ..] differences)
+        {
+            // Otherwise all later tests would fail with the same difference.
+            lease.TestBed.RequestReplacement("it differs from its baseline after the reset");
+            end.Problems.Add(new ResetVerificationException(lease.Topology.Name, differences));
+        }
+    }
+}

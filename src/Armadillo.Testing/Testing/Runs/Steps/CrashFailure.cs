@@ -1,0 +1,66 @@
+namespace Armadillo.Testing.Runs;
+
+/// <summary>
+/// Fails the test when a server has crashed and the test has not accepted that, and attaches the crash reports. It also fails the test when
+/// an expected crash has not come.
+/// </summary>
+internal sealed class CrashFailure(TopologyLease lease) : TestStep
+{
+    public override Task EndAsync(TestEnd end)
+    {
+        if (lease is { Crash: null, IsShared: false } && end.Outcome == TestOutcome.Passed)
+        {
+            ReportMissingCrashes(end);
+        }
+
+        if (lease.Crash is not { } crash || lease.TestBed.IsStopping)
+        {
+            return Task.CompletedTask;
+        }
+
+        lease.TestBed.NoteCrashReported();
+        foreach (var (report, number) in lease.Topology.CrashReports.ForCurrentTest.Select((report, index) => (report, index + 1)))
+        {
+            Attach(report, number);
+        }
+
+        if (!end.FailureChain.OfType<InstanceCrashedException>().Any(e => e.Report == crash))
+        {
+            end.Problems.Add(new InstanceCrashedException(crash, end.Failure));
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private void ReportMissingCrashes(TestEnd end)
+    {
+        foreach (var instance in lease.Topology.Parts.Crashes.Missing)
+        {
+            end.Problems.Add(new InvalidOperationException(
+                $"{instance.Name} was expected to crash, but has not. Await {nameof(ExpectedCrash.WaitAsync)}() on the expectation after "
+                + "the call that causes the crash; KillAsync and StopAsync cause none. "
+                + $"If the crash may stay away, add {nameof(ExpectedCrash.AllowNoEffect)}()."));
+        }
+    }
+
+    private void Attach(CrashReport report, int number)
+    {
+        var path = Path.Combine(report.Directory, $"crash-report-{number}.txt");
+        var text = report.ToText(int.MaxValue);
+        try
+        {
+            // Tests that share the topology report the same crash.
+            lock (lease.TestBed)
+            {
+                File.WriteAllText(path, text);
+                File.WriteAllText(Path.ChangeExtension(path, ".json"), report.ToJson());
+            }
+
+            lease.Run.Attach($"{report.Instance}-crash-report.txt", path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            lease.Run.WriteOutput($"The crash report could not be written to a file: {e.Message}{Environment.NewLine}{text}");
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.Runs;
+
+/// <summary>Calls <c>OnResetAsync</c> after the reset of the servers, to which an application may respond by calling a fake.</summary>
+/// <remarks>It also runs after a crash, because the fixture and its fakes outlive the topology.</remarks>
+internal sealed class FixtureReset(TopologyLease lease) : RestoringStep
+{
+    public override async Task RestoreAsync(TestEnd end)
+    {
+        var all = lease.TestBed.Preparations.All;
+        if (all.TrueForAll(preparation => preparation.ResetAsync is null) || lease.Baseline is not { KeepsData: false })
+        {
+            return;
+        }
+
+        // The equal fixture of another class may be in the middle of its set-up.
+        var ofTest = all.FindAll(preparation => preparation.Fixture is ITopologyFixture fixture && lease.Scope?.Has(fixture) is true);
+        foreach (var preparation in ofTest.Count > 0 ? ofTest : all)
+        {
+            await CallAsync(preparation, end).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CallAsync(Preparation preparation, TestEnd end)
+    {
+        if (preparation.ResetAsync is not { } resetAsync)
+        {
+            return;
+        }
+
+        var deadline = Deadline.After(lease.CleanupTimeout, lease.Topology.Parts.Services.Time);
+        using var limit = deadline.CreateTokenSource(CancellationToken.None);
+        var token = limit.Token;
+        try
+        {
+            // A method that ignores its token must not hold up the cleanup.
+            await Task.Run(() => resetAsync(token), token).WaitAsync(token).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            var cause = token.IsCancellationRequested
+                ? $"did not end within Tests:{nameof(TestOptions.CleanupTimeout)}."
+                : $"threw {e.GetType().Name}: {e.Message}";
+            var message = lease.Topology.HideSecrets($"{preparation.Fixture.GetType().Name}.OnResetAsync {cause}");
+            end.Problems.Add(new TestCleanupException(lease.Topology.Name, message, e));
+        }
+    }
+}

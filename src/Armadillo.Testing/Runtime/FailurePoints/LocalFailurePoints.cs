@@ -1,14 +1,13 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Armadillo.FailurePoints;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>The failure points that one test sets for code in the test process. They flow with its execution context.</summary>
 internal sealed class LocalFailurePoints : IFailurePointTarget
 {
-    private static readonly AsyncLocal<LocalFailurePoints?> _current = new();
-
     private static readonly Lazy<bool> _isAttached = new(static () =>
         Type.GetType("Armadillo.FailurePoints.FailPoint, Armadillo.FailurePoints")
             ?.GetMethod("Attach", BindingFlags.Static | BindingFlags.NonPublic)
@@ -27,19 +26,7 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
     }
 
     /// <summary>The points of the test that the calling code belongs to; null outside of tests.</summary>
-    public static LocalFailurePoints? Current
-    {
-        get
-        {
-            var points = _current.Value;
-            while (points?.Successor is { } successor)
-            {
-                points = successor;
-            }
-
-            return points;
-        }
-    }
+    public static LocalFailurePoints? Current => Of(CallerContext.Current.Test);
 
     public FailurePointSet Set { get; }
 
@@ -51,9 +38,6 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
 
     /// <summary>The points that the test has set at requests, on any topology.</summary>
     public ConcurrentQueue<RequestFailurePoint> RequestPoints { get; } = [];
-
-    /// <summary>The points that take the place of these when their test has ended; null for none.</summary>
-    public LocalFailurePoints? Successor { get; set; }
 
     public string Name => "the test process";
 
@@ -67,8 +51,7 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
 
     public TimeProvider Time { get; }
 
-    /// <summary>Makes these the points of everything that the caller calls.</summary>
-    public void Enter() => _current.Value = this;
+    public static LocalFailurePoints? Of(AmbientTest? test) => (LocalFailurePoints?)test?.FailurePoints;
 
     public void CheckAccess()
     {

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Kits;
 
@@ -9,8 +10,6 @@ namespace Armadillo.Testing.Kits;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ResourceOwner
 {
-    private static readonly AsyncLocal<ResourceOwner?> _current = new();
-
     private readonly bool _isSetUp;
     private volatile bool _hasEnded;
 
@@ -21,13 +20,15 @@ public sealed class ResourceOwner
     {
         get
         {
-            var owner = _current.Value;
-            while (owner is { _hasEnded: true })
+            var context = CallerContext.Current;
+            var owner = (ResourceOwner?)context.Owner;
+            if (owner is { _hasEnded: true, Test: not null })
             {
-                owner = owner.Successor;
+                // Another test may have followed.
+                owner = (ResourceOwner?)context.Test?.Owner;
             }
 
-            return owner;
+            return owner is { _hasEnded: false } ? owner : null;
         }
     }
 
@@ -46,9 +47,6 @@ public sealed class ResourceOwner
     /// <summary>Whether this is <c>OnStartedAsync</c> of a fixture.</summary>
     internal bool IsFixture => Test is null && !_isSetUp;
 
-    /// <summary>The owner that takes its place when it has ended; null for none.</summary>
-    internal ResourceOwner? Successor { get; set; }
-
     internal static ResourceOwner ForTest(string test) => new(test, isSetUp: false);
 
     internal static ResourceOwner ForSetUp() => new(test: null, isSetUp: true);
@@ -57,7 +55,7 @@ public sealed class ResourceOwner
     internal static ResourceOwner ForFixture() => new(test: null, isSetUp: false);
 
     /// <summary>Makes this the owner for the caller and everything that it calls.</summary>
-    internal void Enter() => _current.Value = this;
+    internal void Enter() => CallerContext.Current = CallerContext.Current with { Owner = this };
 
     internal void End()
     {

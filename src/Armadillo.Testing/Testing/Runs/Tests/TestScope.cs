@@ -19,16 +19,14 @@ namespace Armadillo.Testing.Adapters;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TestScope
 {
-    private static readonly AsyncLocal<TestScope?> _current = new();
-
     private readonly AssemblyRun _assemblyRun;
     private readonly ITestRun _run;
     private readonly TestFixtures _fixtures;
     private readonly TestServices _services;
     private readonly ResourceOwner _owner;
     private readonly LocalFailurePoints _failurePoints;
+    private readonly AmbientTest _ambient;
     private TestBody? _body;
-    private volatile TestScope? _successor;
     private int _attemptCount;
 
     private TestScope(AssemblyRun assemblyRun, ITestRun run, TestFixtures fixtures)
@@ -46,6 +44,7 @@ public sealed class TestScope
             IsCallerInRun = static () => AssemblyRun.Current is not null,
         };
         _owner = ResourceOwner.ForTest(run.Test.DisplayName);
+        _ambient = new AmbientTest(this, _owner, _failurePoints);
         _services = new TestServices(assemblyRun, fixtures.TestClass, fixtures.Declared, fixtures.Held)
         {
             Own = new(run, _failurePoints.Set, CreateResource),
@@ -69,10 +68,11 @@ public sealed class TestScope
     public string? ReasonToIgnoreFailures { get => field ?? _assemblyRun.SuiteSweep?.FindReasonToIgnoreFailure(this); private set; }
 
     /// <summary>The test that the calling code belongs to, in any run; null outside of tests.</summary>
-    internal static TestScope? Running => Find(_current.Value?._assemblyRun);
+    internal static TestScope? Running =>
+        CallerContext.Current is { IsTestCode: true, Test.Scope: TestScope { Leases.HasEnded: false } scope } ? scope : null;
 
     /// <summary>Whether the calling code comes from a test, which may have ended.</summary>
-    internal static bool HasStartedCaller => _current.Value is not null;
+    internal static bool HasStartedCaller => CallerContext.Current.IsTestCode;
 
     internal TestLeases Leases { get; }
 
@@ -100,12 +100,7 @@ public sealed class TestScope
     /// Makes this the test of everything that the calling method runs from here on: its class and its body. Fixtures that this code uses
     /// without having asked for them are then reset, too.
     /// </summary>
-    public void Enter()
-    {
-        _current.Value = this;
-        _owner.Enter();
-        _failurePoints.Enter();
-    }
+    public void Enter() => CallerContext.Current = new CallerContext { Test = _ambient, IsTestCode = true, Owner = _owner };
 
     /// <summary>
     /// Makes this the test of all code that has entered an earlier scope. This is for the tests of a runner in whose execution context an
@@ -115,9 +110,7 @@ public sealed class TestScope
     public void Follow(TestScope previous)
     {
         ArgumentNullException.ThrowIfNull(previous);
-        previous._successor = this;
-        previous._owner.Successor = _owner;
-        previous._failurePoints.Successor = _failurePoints;
+        _ambient.Follow(previous._ambient);
     }
 
     /// <summary>Notes that the method of the calling test is about to run. A runner that retries runs it again in one scope.</summary>
@@ -242,21 +235,7 @@ public sealed class TestScope
     }
 
     /// <summary>Returns the test that the calling code belongs to; null outside of the tests of a run.</summary>
-    internal static TestScope? Find(AssemblyRun? assemblyRun)
-    {
-        var scope = _current.Value;
-        while (scope?._successor is { } successor)
-        {
-            scope = successor;
-        }
-
-        if (scope is { Leases.HasEnded: false } && scope._assemblyRun == assemblyRun)
-        {
-            return scope;
-        }
-
-        return null;
-    }
+    internal static TestScope? Find(AssemblyRun? assemblyRun) => Running is { } scope && scope._assemblyRun == assemblyRun ? scope : null;
 
     /// <summary>Begins a test whose fixtures run: waits for its topologies, checks its requirements, and begins its steps.</summary>
     internal static async Task<TestScope> BeginAsync(
@@ -321,7 +300,8 @@ public sealed class TestScope
     {
         // A fresh topology calls OnStartedAsync, which uses the fixture and must not wait for the lease that is waiting for it.
         Task acquired;
-        _current.Value = null;
+        var context = CallerContext.Current;
+        CallerContext.Current = context with { IsTestCode = false };
         try
         {
             var isShared = TestAccess.CanShareData(_services.Needs, testBed, fixtures: []);
@@ -329,7 +309,7 @@ public sealed class TestScope
         }
         finally
         {
-            _current.Value = this;
+            CallerContext.Current = context;
         }
 
         acquired.GetAwaiter().GetResult();

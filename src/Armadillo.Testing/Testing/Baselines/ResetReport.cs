@@ -35,6 +35,9 @@ internal sealed class ResetReport
     /// <summary>The crash of an instance that the reset tried to start again; null when there was none.</summary>
     public InstanceCrashedException? Crash { get; set; }
 
+    /// <summary>How the servers differ from the baseline afterwards, if the option VerifyReset has had them compared.</summary>
+    public IReadOnlyList<string> Differences { get; set; } = [];
+
     public bool NeedsFreshTopology => FreshTopologyReason is not null;
 
     /// <summary>Adds the costs that the kit of a server has named, and the rest of the time of its fast path.</summary>

@@ -1,10 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Diagnostics;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
-using Armadillo.Testing.Hints;
-using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -140,7 +137,7 @@ internal sealed class SetUpData(BaselineStore store)
     /// <exception cref="TopologyUnusableException">That would take fresh servers.</exception>
     public async Task RestoreAsync(TestBed testBed, TopologyBaseline baseline)
     {
-        if (!await TryRestoreAsync(testBed, baseline, CancellationToken.None).ConfigureAwait(false))
+        if (!await TryRestoreAsync(testBed, baseline, ResetOccasion.BetweenClasses, CancellationToken.None).ConfigureAwait(false))
         {
             throw testBed.CreateReplacementException("Fresh servers cannot be started during OnceAsync.");
         }
@@ -148,12 +145,13 @@ internal sealed class SetUpData(BaselineStore store)
 
     /// <summary>Returns the servers to the baseline that they were at. If that fails, the test bed needs a replacement.</summary>
     public Task RestoreActiveAsync(TestBed testBed, CancellationToken cancellationToken) =>
-        TryRestoreAsync(testBed, store.GetActive(testBed.Topology), cancellationToken, occasion: "a crash");
+        TryRestoreAsync(testBed, store.GetActive(testBed.Topology), ResetOccasion.AfterCrash, cancellationToken);
 
     /// <summary>Undoes and forgets what a fixture and its set-ups have written. If that fails, the test bed needs a replacement.</summary>
     public async Task RewindAsync(TestBed testBed, CancellationToken cancellationToken)
     {
-        await TryRestoreAsync(testBed, store.GetOrigin(testBed.Topology), cancellationToken).ConfigureAwait(false);
+        var origin = store.GetOrigin(testBed.Topology);
+        await TryRestoreAsync(testBed, origin, ResetOccasion.BetweenClasses, cancellationToken).ConfigureAwait(false);
         store.Rewind();
         _leases = [];
         _notes.Clear();
@@ -170,22 +168,6 @@ internal sealed class SetUpData(BaselineStore store)
         {
             testBed.Leave();
             throw;
-        }
-    }
-
-    private static void CountTime(TestBed testBed, ResetReport report, TimeSpan time)
-    {
-        testBed.Summary?.CountReset(testBed.FixtureName, time);
-        if (report.SlowReason is { } reason)
-        {
-            var loss = report.SchemaChange == SchemaChange.None
-                ? TimeLoss.OfSlowPath(testBed.Topology.HideSecrets($"a server was restored between two classes ({reason})"))
-                : TimeLoss.SchemaOfClass;
-            testBed.Summary?.AddSlowReset(testBed.FixtureName, loss, time);
-        }
-        else
-        {
-            testBed.Summary?.AddCost(testBed.FixtureName, TimeLoss.DataOfClass, time);
         }
     }
 
@@ -206,7 +188,7 @@ internal sealed class SetUpData(BaselineStore store)
             await lease.ExamineBeforeResetAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        if (await TryRestoreAsync(testBed, baseline, cancellationToken).ConfigureAwait(false))
+        if (await TryRestoreAsync(testBed, baseline, ResetOccasion.BetweenClasses, cancellationToken).ConfigureAwait(false))
         {
             store.DeleteExcept(_leases.Where(IsNeeded).SelectMany(lease => lease.Baselines).Concat(OnceWorks.Baselines));
         }
@@ -218,32 +200,19 @@ internal sealed class SetUpData(BaselineStore store)
 
     /// <returns>False when the topology must be replaced.</returns>
     private async Task<bool> TryRestoreAsync(
-        TestBed testBed, TopologyBaseline baseline, CancellationToken cancellationToken, string? occasion = null)
+        TestBed testBed, TopologyBaseline baseline, ResetOccasion occasion, CancellationToken cancellationToken)
     {
-        var topology = testBed.Topology;
-        var begin = Stopwatch.GetTimestamp();
         store.NoteChange();
-        var report = await topology
-            .CancelOnCrashAsync(token => baseline.Reset.RunAfterClassAsync(testBed.CleanupTimeout / 2, token), cancellationToken)
-            .ConfigureAwait(false);
-        CountTime(testBed, report, Stopwatch.GetElapsedTime(begin));
-        var reset = occasion is null ? "the reset between two classes" : $"the reset after {occasion}";
-        report.Disconnections.ForEach(action => testBed.Disconnections.Add($"{reset} {action}"));
-
-        // Kits word their notes for the usual case, the reset after a test.
-        var author = occasion is null ? "the set-up " : "it ";
-        var notes = report.Lines.Select(line => line.Replace("the test ", author, StringComparison.Ordinal));
-        AddNotes([.. notes.Select(line => $"cleaned up after {occasion ?? "the set-up of another class"}: {line}")]);
-        if (report.FreshTopologyReason is { } reason)
+        var driver = new ResetDriver(testBed, baseline, occasion);
+        var report = await driver.RunAsync(note => _notes.Enqueue(note.Describe()), cancellationToken).ConfigureAwait(false);
+        if (report.NeedsFreshTopology)
         {
-            testBed.RequestReplacement($"in {reset}: {reason}");
             return false;
         }
 
-        if (testBed.Options.VerifyReset && await baseline.FindDifferencesAsync(cancellationToken).ConfigureAwait(false) is [_, ..] lines)
+        if (report.Differences.Count > 0)
         {
-            testBed.RequestReplacement("it differs from its baseline after the reset");
-            throw new ResetVerificationException(topology.Name, lines);
+            throw new ResetVerificationException(testBed.Topology.Name, report.Differences);
         }
 
         store.Activate(baseline);

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Hints;
-using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;
@@ -83,23 +82,6 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         }
     }
 
-    private static TimeLoss ExplainSlowReset(ResetReport report, TopologyBaseline baseline)
-    {
-        if (report.SchemaChange != SchemaChange.NewTables)
-        {
-            return report.SchemaChange == SchemaChange.None
-                ? TimeLoss.OfSlowPath(report.SlowReason!)
-                : TimeLoss.OfSchemaChange(report.SlowReason!);
-        }
-
-        if (report.HasTestStartedApplication && !baseline.HasStartup)
-        {
-            return TimeLoss.OfStartup(StartupAdvice.Hint);
-        }
-
-        return TimeLoss.OfNewTables(report.SlowReason!);
-    }
-
     private async Task CaptureAsync(TopologyBaseline baseline, CancellationToken cancellationToken)
     {
         var begin = Stopwatch.GetTimestamp();
@@ -113,38 +95,10 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         lines.ForEach(lease.Report);
     }
 
-    private void CountTime(ResetReport report, TopologyBaseline baseline, TimeSpan time)
-    {
-        var fixture = lease.TestBed.FixtureName;
-        Summary?.CountReset(fixture, time);
-        if (report.WasSlow)
-        {
-            Summary?.AddSlowReset(fixture, HideSecrets(ExplainSlowReset(report, baseline)), time);
-            return;
-        }
-
-        foreach (var cost in report.Costs)
-        {
-            Summary?.AddCost(fixture, HideSecrets(TimeLoss.OfFastPath(cost.Cause)), cost.Time);
-        }
-
-        Summary?.AddCost(fixture, TimeLoss.Restarts, time - report.FastPathTime);
-
-        TimeLoss HideSecrets(TimeLoss loss) => loss with { Cause = lease.Topology.HideSecrets(loss.Cause) };
-    }
-
     private async Task ResetAsync(TopologyBaseline baseline, TestEnd end, CancellationToken cancellationToken)
     {
-        var begin = Stopwatch.GetTimestamp();
-        var report = await lease.Topology
-            .CancelOnCrashAsync(token => baseline.Reset.RunAsync(_runningInstances, lease.CleanupTimeout / 2, token), cancellationToken)
-            .ConfigureAwait(false);
-        CountTime(report, baseline, Stopwatch.GetElapsedTime(begin));
-        report.Disconnections.ForEach(action => lease.TestBed.Disconnections.Add($"the reset after {lease.Run.Test.DisplayName} {action}"));
-        if (report.FreshTopologyReason is { } reason)
-        {
-            lease.TestBed.RequestReplacement(reason);
-        }
+        var driver = new ResetDriver(lease.TestBed, baseline, ResetOccasion.AfterTest(lease.Run.Test, _runningInstances));
+        var report = await driver.RunAsync(Show, cancellationToken).ConfigureAwait(false);
 
         // After the reset of a kit, the data is known to be right, so the application is one that cannot start twice.
         if (report.Crash is { } crash && baseline.Servers.OfType<CallbackBaseline>().FirstOrDefault() is { } server)
@@ -154,18 +108,16 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
             end.Problems.Add(new TestCleanupException(lease.Topology.Name, message, crash));
         }
 
-        foreach (var line in report.Lines.Select(lease.Topology.Parts.Secrets.ApplyWithNewFiles))
+        if (report.Differences.Count > 0)
         {
-            lease.Topology.Events.Append(new Note($"cleaned up: {line}"));
-            lease.Run.WriteOutput($"[{lease.Topology.Name}] cleaned up after the test: {line}");
+            end.Problems.Add(new ResetVerificationException(lease.Topology.Name, report.Differences));
         }
+    }
 
-        if (lease.TestBed.Options.VerifyReset && !baseline.KeepsData && !lease.TestBed.NeedsReplacement
-            && await baseline.FindDifferencesAsync(cancellationToken).ConfigureAwait(false) is [_, ..] differences)
-        {
-            // Otherwise all later tests would fail with the same difference.
-            lease.TestBed.RequestReplacement("it differs from its baseline after the reset");
-            end.Problems.Add(new ResetVerificationException(lease.Topology.Name, differences));
-        }
+    private void Show(ResetNote note)
+    {
+        note = note with { Text = lease.Topology.Parts.Secrets.ApplyWithNewFiles(note.Text) };
+        lease.Topology.Events.Append(new Note($"cleaned up: {note.Text}"));
+        lease.Run.WriteOutput($"[{lease.Topology.Name}] {note.Describe()}");
     }
 }

@@ -133,7 +133,7 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
         public override async Task EndAsync(TestEnd end)
         {
             _use?.Dispose();
-            foreach (var startup in _watched.Where(startup => _use!.Includes(startup.Host) && lease.CanCleanUp))
+            foreach (var startup in _watched.Where(startup => _use!.Includes(startup.Host) && lease.Cleanup.CanGoOn))
             {
                 if (!lease.TestBed.NeedsReplacement && await startup.Writes.AreMissingAsync(lease.Baseline!).ConfigureAwait(false))
                 {

@@ -60,7 +60,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
 
         if (!lease.TestBed.NeedsReplacement)
         {
-            await lease.CleanUpAsync(end, "the reset", token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
+            await lease.Cleanup.RunAsync(end, "the reset", token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
             Summary?.AddSlowStart(lease.TestBed.FixtureName, TimeLoss.NeverIdle, Stopwatch.GetElapsedTime(begin));
         }
 
-        lines.ForEach(lease.Report);
+        lines.ForEach(lease.Test.Report);
     }
 
     private async Task ResetAsync(TopologyBaseline baseline, TestEnd end, CancellationToken cancellationToken)
@@ -118,6 +118,6 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
     {
         note = note with { Text = lease.Topology.Parts.Secrets.ApplyWithNewFiles(note.Text) };
         lease.Topology.Events.Append(new Note($"cleaned up: {note.Text}"));
-        lease.Run.WriteOutput($"[{lease.Topology.Name}] {note.Describe()}");
+        lease.Test.WriteLine($"{note.Describe()}");
     }
 }

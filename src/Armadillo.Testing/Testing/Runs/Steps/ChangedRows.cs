@@ -57,8 +57,8 @@ internal sealed class ChangedRows(TopologyLease lease)
         : KitRecordReaders.CreateAll(Topology).Where(entry => Topology[entry.Server].State == InstanceState.Running);
 
     /// <summary>A sweep shows the rows of its own runs. After a crash nothing is reset, so the kept directory has the data.</summary>
-    private bool IsWanted(TestEnd end) => end.Outcome == TestOutcome.Failed && lease.TestBed.Options.ShowChangedRows && lease.CanCleanUp
-        && !end.FailureChain.Any(failure => failure is IExplainedFailure { IsExplained: true });
+    private bool IsWanted(TestEnd end) => end.Outcome == TestOutcome.Failed && lease.TestBed.Options.ShowChangedRows
+        && lease.Cleanup.CanGoOn && !end.FailureChain.Any(failure => failure is IExplainedFailure { IsExplained: true });
 
     private async Task CompareResourcesAsync()
     {
@@ -181,7 +181,7 @@ internal sealed class ChangedRows(TopologyLease lease)
         Topology.Parts.Secrets.AddFiles();
         var report = new ChangeReport(changes, Topology.Parts.Secrets);
         var hasBundle = lease.TestBed.Options.FailureBundles;
-        lease.Run.WriteOutput($"[{Topology.Name}] {report.ToOutput(hasBundle)}");
+        lease.Test.WriteLine($"{report.ToOutput(hasBundle)}");
         if (hasBundle && changes.Tables.Count > 0)
         {
             Sections.Add(report.ToSection());
@@ -210,7 +210,7 @@ internal sealed class ChangedRows(TopologyLease lease)
             Write($"the rows of {source} could not be read: {e.GetFirstLine()}{hint}");
         }
 
-        lease.RestartCleanupClock();
+        lease.Cleanup.RestartClock();
     }
 
     private void Write(string line) => lease.Run.WriteOutput(Topology.HideSecrets($"[{Topology.Name}] {line}"));

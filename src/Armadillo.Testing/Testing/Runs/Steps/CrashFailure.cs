@@ -1,25 +1,27 @@
+using Armadillo.Testing.TestBeds;
+
 namespace Armadillo.Testing.Runs;
 
 /// <summary>
 /// Fails the test when a server has crashed and the test has not accepted that, and attaches the crash reports. It also fails the test when
 /// an expected crash has not come.
 /// </summary>
-internal sealed class CrashFailure(TopologyLease lease) : TestStep
+internal sealed class CrashFailure(TestBed testBed, Topology topology, LeasedTest test, StepCleanup cleanup, bool isShared) : TestStep
 {
     public override Task EndAsync(TestEnd end)
     {
-        if (lease is { Crash: null, IsShared: false } && end.Outcome == TestOutcome.Passed)
+        if (cleanup.Crash is null && !isShared && end.Outcome == TestOutcome.Passed)
         {
             ReportMissingCrashes(end);
         }
 
-        if (lease.Crash is not { } crash || lease.TestBed.IsStopping)
+        if (cleanup.Crash is not { } crash || testBed.IsStopping)
         {
             return Task.CompletedTask;
         }
 
-        lease.TestBed.NoteCrashReported();
-        foreach (var (report, number) in lease.Topology.CrashReports.ForCurrentTest.Select((report, index) => (report, index + 1)))
+        testBed.NoteCrashReported();
+        foreach (var (report, number) in topology.CrashReports.ForCurrentTest.Select((report, index) => (report, index + 1)))
         {
             Attach(report, number);
         }
@@ -34,7 +36,7 @@ internal sealed class CrashFailure(TopologyLease lease) : TestStep
 
     private void ReportMissingCrashes(TestEnd end)
     {
-        foreach (var instance in lease.Topology.Parts.Crashes.Missing)
+        foreach (var instance in topology.Parts.Crashes.Missing)
         {
             end.Problems.Add(new InvalidOperationException(
                 $"{instance.Name} was expected to crash, but has not. Await {nameof(ExpectedCrash.WaitAsync)}() on the expectation after "
@@ -50,17 +52,17 @@ internal sealed class CrashFailure(TopologyLease lease) : TestStep
         try
         {
             // Tests that share the topology report the same crash.
-            lock (lease.TestBed)
+            lock (testBed)
             {
                 File.WriteAllText(path, text);
                 File.WriteAllText(Path.ChangeExtension(path, ".json"), report.ToJson());
             }
 
-            lease.Run.Attach($"{report.Instance}-crash-report.txt", path);
+            test.Run.Attach($"{report.Instance}-crash-report.txt", path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            lease.Run.WriteOutput($"The crash report could not be written to a file: {e.Message}{Environment.NewLine}{text}");
+            test.Run.WriteOutput($"The crash report could not be written to a file: {e.Message}{Environment.NewLine}{text}");
         }
     }
 }

@@ -4,7 +4,7 @@ using Armadillo.Testing.Kits;
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Notes the servers that have ended during a test, for a later test that still has a connection to them.</summary>
-internal sealed class EndedConnections(TopologyLease lease) : TestStep
+internal sealed class EndedConnections(Topology topology, Disconnections disconnections, LeasedTest test, bool isShared) : TestStep
 {
     private List<(Instance Instance, object? Run)> _runs = [];
     private int _eventCount;
@@ -12,9 +12,9 @@ internal sealed class EndedConnections(TopologyLease lease) : TestStep
 
     public override Task BeginAsync()
     {
-        var running = lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running);
+        var running = topology.Instances.Where(instance => instance.State == InstanceState.Running);
         _runs = [.. running.Select(instance => (instance, instance.GetLastRun()))];
-        _eventCount = lease.Topology.Events.Events.Count;
+        _eventCount = topology.Events.Events.Count;
         return Task.CompletedTask;
     }
 
@@ -22,13 +22,13 @@ internal sealed class EndedConnections(TopologyLease lease) : TestStep
     {
         if (end.Outcome == TestOutcome.Passed)
         {
-            lease.TestBed.Disconnections.ForgetLoss();
+            disconnections.ForgetLoss();
         }
 
         var ended = _runs.FindAll(server => !server.Instance.Parts.HasProcess || server.Instance.GetLastRun() != server.Run);
-        foreach (var (instance, _) in ended.Where(server => server.Run is not null && !lease.IsShared))
+        foreach (var (instance, _) in ended.Where(server => server.Run is not null && !isShared))
         {
-            lease.TestBed.Disconnections.Add($"{instance.Name} was restarted, because it ended during {lease.Run.Test.DisplayName}");
+            disconnections.Add($"{instance.Name} was restarted, because it ended during {test.Name}");
             _hasDisturbed = true;
         }
 
@@ -38,12 +38,12 @@ internal sealed class EndedConnections(TopologyLease lease) : TestStep
     /// <summary>Returns the hint for a lost connection, unless the test has done something that breaks connections.</summary>
     public Hint? Explain(HintEvidence evidence)
     {
-        var hasFault = lease.Topology.Events.Events.Skip(_eventCount).Any(e => e is FaultChanged or LinkFaultApplied);
-        if (_hasDisturbed || hasFault || lease.Topology.Parts.Host.RequestPoints.All.Any(point => !point.WasMissed))
+        var hasFault = topology.Events.Events.Skip(_eventCount).Any(e => e is FaultChanged or LinkFaultApplied);
+        if (_hasDisturbed || hasFault || topology.Parts.Host.RequestPoints.All.Any(point => !point.WasMissed))
         {
             return null;
         }
 
-        return lease.TestBed.Disconnections.Explain(evidence);
+        return disconnections.Explain(evidence);
     }
 }

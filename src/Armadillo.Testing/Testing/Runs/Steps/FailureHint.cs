@@ -45,7 +45,7 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
 
     public override async Task ExamineAsync(TestEnd end)
     {
-        if (end is not { Outcome: TestOutcome.Failed, Failure: not null, IsExplained: false } || lease.Crash is not null)
+        if (end is not { Outcome: TestOutcome.Failed, Failure: not null, IsExplained: false } || lease.Cleanup.Crash is not null)
         {
             return;
         }

@@ -17,7 +17,7 @@ internal static class FailurePause
         }
 
         using var commands = new ConnectCommandLines(lease.Topology.Workspace.Directory);
-        var text = $"[{lease.Topology.Name}] {lease.Run.Test.DisplayName} failed and waits. "
+        var text = $"[{lease.Topology.Name}] {lease.Test.Name} failed and waits. "
             + $"Look at {page.Address}, then run: armadillo continue";
         foreach (var (source, reader) in ListReaders(lease))
         {

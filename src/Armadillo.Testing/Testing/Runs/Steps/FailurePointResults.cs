@@ -3,24 +3,19 @@ using Armadillo.Testing.FailurePoints;
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Clears the failure points that a test has set on instances, and fails it for those that acted too seldom.</summary>
-internal sealed class FailurePointResults(TopologyLease lease) : RestoringStep
+internal sealed class FailurePointResults(Topology topology, LeasedTest test, StepCleanup cleanup) : RestoringStep
 {
     private List<ActiveFailurePoint> _ofFixture = [];
 
     public override Task BeginAsync()
     {
-        _ofFixture = [.. lease.Topology.Instances.SelectMany(instance => instance.FailurePoints.Points)];
+        _ofFixture = [.. topology.Instances.SelectMany(instance => instance.FailurePoints.Points)];
         return Task.CompletedTask;
     }
 
     public override async Task RestoreAsync(TestEnd end)
     {
-        if (lease.IsShared)
-        {
-            return;
-        }
-
-        foreach (var instance in lease.Topology.Instances)
+        foreach (var instance in topology.Instances)
         {
             var points = instance.FailurePoints.Points.Except(_ofFixture).ToList();
             if (points.Count == 0)
@@ -28,11 +23,11 @@ internal sealed class FailurePointResults(TopologyLease lease) : RestoringStep
                 continue;
             }
 
-            await lease.CleanUpAsync(end, $"clearing the failure points of {instance.Name}", token => ClearAsync(instance, points, token))
+            await cleanup.RunAsync(end, $"clearing the failure points of {instance.Name}", token => ClearAsync(instance, points, token))
                 .ConfigureAwait(false);
-            if (lease.Crash is null)
+            if (cleanup.Crash is null)
             {
-                Report(points, end, lease.Run);
+                Report(points, end, test.Run);
             }
         }
     }
@@ -60,7 +55,7 @@ internal sealed class FailurePointResults(TopologyLease lease) : RestoringStep
         {
             // The held request would go on during the reset or the next test. The cleanup starts the application again.
             await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
-            lease.Run.WriteOutput($"[{lease.Topology.Name}] {instance.Name} stopped, because the {holding} still held a caller");
+            test.WriteLine($"{instance.Name} stopped, because the {holding} still held a caller");
         }
 
         if (instance.State == InstanceState.Suspended && points.OfType<ServerFailurePoint>().Any(point => point.IsSet))

@@ -90,7 +90,8 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
     /// <summary>Without an explanation, the logs may be all that names the cause, so they keep their full limit.</summary>
     private string? DescribeLogsOfFailure(TestEnd end)
     {
-        var isExplained = lease.Crash is not null || end.FailureChain.Any(failure => failure is IExplainedFailure { IsExplained: true });
+        var namesCause = end.FailureChain.Any(failure => failure is IExplainedFailure { IsExplained: true });
+        var isExplained = namesCause || lease.Cleanup.Crash is not null;
         var isBrief = Options.FailureBundles && isExplained;
         var quoted = new QuotedLines(Topology, [.. end.FailureChain, .. end.Problems.All]);
         return _logs?.ToText(isBrief ? MaxBriefLogCharacters : Options.MaxLogCharacters, quoted, omitsRoutine: Options.FailureBundles);
@@ -104,7 +105,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         var descriptions = _runningInstances.Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted).Select(Describe).ToList();
         if (descriptions.Count > 0)
         {
-            lease.Run.WriteOutput($"[{Topology.Name}] not running when the test failed: {string.Join(", ", descriptions)}");
+            lease.Test.WriteLine($"not running when the test failed: {string.Join(", ", descriptions)}");
         }
 
         static string Describe(Instance instance)
@@ -122,7 +123,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         if (!lease.IsShared && failed.LastOrDefault(request => request.Time >= _startTime) is { } request)
         {
             var description = Topology.Parts.Secrets.ApplyWithNewFiles($"{request.Text} at {request.Instance}: {request.Result}");
-            lease.Run.WriteOutput($"[{Topology.Name}] the last request that failed: {description.ReplaceLineEndings(" ")}");
+            lease.Test.WriteLine($"the last request that failed: {description.ReplaceLineEndings(" ")}");
         }
     }
 
@@ -131,7 +132,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
     {
         if (end.Outcome == TestOutcome.Failed && lease.TestBed.HasRestartedApplication)
         {
-            lease.Run.WriteOutput($"[{Topology.Name}] the application started on the data of an earlier start. If this test passes alone, "
+            lease.Test.WriteLine($"the application started on the data of an earlier start. If this test passes alone, "
                 + "set Tests:Sharing to Fixture, which gives each class new servers.");
         }
     }
@@ -149,8 +150,8 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
 
             // Behind a crash, the exception of the test says little.
             var failure = end.Problems.All.OfType<InstanceCrashedException>().FirstOrDefault() ?? end.Failure ?? (end.Problems.All is [var first, ..] ? first : null);
-            var path = BundlePaths.Prepare(Options.BundleDirectory, lease.Run.Test.DisplayName, Topology.Name);
-            FailureBundle.Write(path, Topology, lease.Run.Test.DisplayName, failure, sections, Options.FullBundles, _earlierTests);
+            var path = BundlePaths.Prepare(Options.BundleDirectory, lease.Test.Name, Topology.Name);
+            FailureBundle.Write(path, Topology, lease.Test.Name, failure, sections, Options.FullBundles, _earlierTests);
             lease.Run.Attach("failure-bundle", path);
         }
         catch (Exception e)

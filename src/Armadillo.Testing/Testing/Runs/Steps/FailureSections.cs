@@ -26,7 +26,7 @@ internal static class FailureSections
             sections.Add(new BundleSection("Stacks", string.Join('\n', stacks.Select(StackText.Compose))));
             foreach (var instanceStacks in stacks.Where(HasKnownPlace))
             {
-                lease.Run.WriteOutput($"[{lease.Topology.Name}] at the timeout, {instanceStacks}");
+                lease.Test.WriteLine($"at the timeout, {instanceStacks}");
             }
         }
 

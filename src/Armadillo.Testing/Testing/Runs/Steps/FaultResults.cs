@@ -1,4 +1,5 @@
 using Armadillo.Testing.Faults;
+using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;
 
@@ -6,24 +7,22 @@ namespace Armadillo.Testing.Runs;
 /// Fails a test whose faults had no effect, were bypassed, or could not be healed. The next test gets a fresh topology
 /// when this one has ended a fault of the fixture.
 /// </summary>
-internal sealed class FaultResults(TopologyLease lease) : TestStep
+internal sealed class FaultResults(TestBed testBed, TopologyFaults faults, LeasedTest test, StepCleanup cleanup, bool isShared) : TestStep
 {
     private IReadOnlyList<Fault> _faultsOfFixture = [];
 
-    private TopologyFaults Faults => lease.Topology.Parts.Faults;
-
     public override Task BeginAsync()
     {
-        Faults.BeginTest();
-        _faultsOfFixture = lease.IsShared ? [] : Faults.Active;
+        faults.BeginTest();
+        _faultsOfFixture = isShared ? [] : faults.Active;
         return Task.CompletedTask;
     }
 
     public override Task EndAsync(TestEnd end)
     {
         // A test that has failed or was skipped may not have got as far as using its faults.
-        var hasPassed = end.Outcome == TestOutcome.Passed && lease.Crash is null;
-        foreach (var fault in Faults.OfTest)
+        var hasPassed = end.Outcome == TestOutcome.Passed && cleanup.Crash is null;
+        foreach (var fault in faults.OfTest)
         {
             if (fault.DescribeHealFailure() is { } failure)
             {
@@ -37,20 +36,19 @@ internal sealed class FaultResults(TopologyLease lease) : TestStep
             }
             else if ((problem?.Message ?? fault.DescribeUnexpectedLackOfEffect()) is { } text)
             {
-                lease.Run.WriteOutput($"[{lease.Topology.Name}] {text}");
+                test.WriteLine(text);
             }
         }
 
-        foreach (var text in Faults.EarlyEnds)
+        foreach (var text in faults.EarlyEnds)
         {
-            lease.Run.WriteOutput($"[{lease.Topology.Name}] {text}");
+            test.WriteLine(text);
         }
 
-        if (!lease.TestBed.NeedsReplacement && _faultsOfFixture.FirstOrDefault(fault => fault.IsHealed) is { } ended)
+        if (!testBed.NeedsReplacement && _faultsOfFixture.FirstOrDefault(fault => fault.IsHealed) is { } ended)
         {
-            lease.TestBed.RequestReplacement($"a fault of the fixture has ended ({ended})");
-            lease.Run.WriteOutput(
-                $"[{lease.Topology.Name}] a fault of the fixture has ended ({ended}); the next test gets a fresh topology");
+            testBed.RequestReplacement($"a fault of the fixture has ended ({ended})");
+            test.WriteLine($"a fault of the fixture has ended ({ended}); the next test gets a fresh topology");
         }
 
         return Task.CompletedTask;

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Fails the test when a connection to a foreign server was refused, or an application of the fixture has used one.</summary>
-internal sealed class ForeignServerResults(TopologyLease lease) : TestStep
+internal sealed class ForeignServerResults(Topology topology, IServiceProvider services, LeasedTest test) : TestStep
 {
     private long _beginTimestamp;
     private FixtureGuard _guard = null!;
@@ -13,14 +13,14 @@ internal sealed class ForeignServerResults(TopologyLease lease) : TestStep
     public override Task BeginAsync()
     {
         _beginTimestamp = Stopwatch.GetTimestamp();
-        _guard = lease.TestBed.Services.GetRequiredService<FixtureGuard>();
+        _guard = services.GetRequiredService<FixtureGuard>();
         return Task.CompletedTask;
     }
 
     public override Task EndAsync(TestEnd end)
     {
-        var watches = ApplicationWatch.Of(lease.Topology);
-        var refusals = ForeignServerGuard.Refused.Take(lease.Run, _guard, failedSince: end.Failure is null ? null : _beginTimestamp);
+        var watches = ApplicationWatch.Of(topology);
+        var refusals = ForeignServerGuard.Refused.Take(test.Run, _guard, failedSince: end.Failure is null ? null : _beginTimestamp);
         foreach (var message in watches.SelectMany(watch => watch.CollectFindings()).Select(use => use.Message).Union(refusals))
         {
             Report(message, end);
@@ -32,7 +32,7 @@ internal sealed class ForeignServerResults(TopologyLease lease) : TestStep
             watch.UnusedServers.NoteUsedLinks();
             if (end.Outcome == TestOutcome.Failed && watch.UnusedServers.FindServersUsedOnlyElsewhere().FirstOrDefault() is { } server)
             {
-                lease.Report($"This application has not connected to {server}, but that of another class has. "
+                test.Report($"This application has not connected to {server}, but that of another class has. "
                     + "If a static field holds the client, use one application for the assembly.");
             }
         }

@@ -1,23 +1,24 @@
+using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Lets the kits remember the state that each test finds, before the first test that could change it.</summary>
-internal sealed class KitStateCapture(TopologyLease lease) : RestoringStep
+internal sealed class KitStateCapture(TestBed testBed, LeasedTest test) : RestoringStep
 {
     public override async Task BeginAsync()
     {
-        if (lease.IsShared || lease.TestBed.HasKitState)
+        if (testBed.HasKitState)
         {
             return;
         }
 
-        foreach (var cleanup in lease.TestBed.Services.GetServices<ITestCleanup>())
+        foreach (var cleanup in testBed.Services.GetServices<ITestCleanup>())
         {
-            await cleanup.RememberAsync(lease.Run.CancellationToken).ConfigureAwait(false);
+            await cleanup.RememberAsync(test.CancellationToken).ConfigureAwait(false);
         }
 
-        lease.TestBed.NoteKitState();
+        testBed.NoteKitState();
     }
 
     /// <summary><see cref="ServerState"/> lets the kits return to this state, while it restores the servers.</summary>

@@ -1,3 +1,4 @@
+using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.Runs;
@@ -6,7 +7,7 @@ namespace Armadillo.Testing.Runs;
 /// Lets the next test find the leaders that this one has found. A promotion cannot be undone without knowing the server, so the next test
 /// gets a fresh topology when the roles do not return by themselves.
 /// </summary>
-internal sealed class LeaderState(TopologyLease lease) : RestoringStep
+internal sealed class LeaderState(TestBed testBed, Topology topology, LeasedTest test, StepCleanup cleanup) : RestoringStep
 {
     private static readonly TimeSpan _responseTimeout = TimeSpan.FromSeconds(10);
 
@@ -19,24 +20,22 @@ internal sealed class LeaderState(TopologyLease lease) : RestoringStep
     private Group[] _groups = [];
     private int _eventCount;
 
-    private Topology Topology => lease.Topology;
-
     public override async Task BeginAsync()
     {
-        var members = Topology.Instances.Where(instance => instance.Plan.Spec.HasManagedLeader);
-        if (!lease.IsShared && LeaderCondition.FindGroups(members) is { Count: > 0 } groups)
+        var members = topology.Instances.Where(instance => instance.Plan.Spec.HasManagedLeader);
+        if (LeaderCondition.FindGroups(members) is { Count: > 0 } groups)
         {
-            _eventCount = Topology.Events.Events.Count;
-            _groups = await Topology
-                .CancelOnCrashAsync(token => Task.WhenAll(groups.Select(group => RememberAsync(group, token))), lease.Run.CancellationToken)
+            _eventCount = topology.Events.Events.Count;
+            _groups = await topology
+                .CancelOnCrashAsync(token => Task.WhenAll(groups.Select(group => RememberAsync(group, token))), test.CancellationToken)
                 .ConfigureAwait(false);
         }
     }
 
     public override Task RestoreAsync(TestEnd end) =>
-        _groups.Length == 0 || lease.TestBed.NeedsReplacement
+        _groups.Length == 0 || testBed.NeedsReplacement
             ? Task.CompletedTask
-            : lease.CleanUpAsync(end, "the check of the leaders", VerifyAsync);
+            : cleanup.RunAsync(end, "the check of the leaders", VerifyAsync);
 
     /// <summary>Does not wait for a leader: it may be the test that initializes the cluster.</summary>
     private async Task<Group> RememberAsync(IReadOnlyList<Instance> members, CancellationToken cancellationToken)
@@ -48,27 +47,27 @@ internal sealed class LeaderState(TopologyLease lease) : RestoringStep
 
     private async Task VerifyAsync(CancellationToken cancellationToken)
     {
-        var hadFault = Topology.Events.Events.Skip(_eventCount).Any(e => e is InstanceStateChanged or LinkFaultApplied);
+        var hadFault = topology.Events.Events.Skip(_eventCount).Any(e => e is InstanceStateChanged or LinkFaultApplied);
         var timeout = hadFault ? _timeoutAfterFault : _timeoutWithoutFault;
         string?[] differences;
         try
         {
-            differences = await Topology.CancelOnCrashAsync(
+            differences = await topology.CancelOnCrashAsync(
                 token => Task.WhenAll(_groups.Select(group => FindDifferenceAsync(group, timeout, token))),
                 cancellationToken).ConfigureAwait(false);
         }
         catch
         {
             // Running out of cleanup time leads to a fresh topology and fails no test.
-            lease.TestBed.RequestReplacement("its leaders could not be determined after a test");
+            testBed.RequestReplacement("its leaders could not be determined after a test");
             throw;
         }
 
         foreach (var difference in differences.OfType<string>())
         {
-            lease.TestBed.RequestReplacement(difference);
-            Topology.Events.Append(new Note(difference));
-            lease.Run.WriteOutput($"[{Topology.Name}] {difference}; the next test gets a fresh topology");
+            testBed.RequestReplacement(difference);
+            topology.Events.Append(new Note(difference));
+            test.WriteLine($"{difference}; the next test gets a fresh topology");
         }
     }
 
@@ -89,8 +88,8 @@ internal sealed class LeaderState(TopologyLease lease) : RestoringStep
     private async Task<Observation> WaitAsync(LeaderCondition condition, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Not limited by the deadline of the test, which may have passed.
-        var deadline = Topology.Parts.Deadlines.After(timeout * Topology.Parts.SlowestInstanceMultiplier);
-        using var wait = Topology.Parts.Waits.Create(condition, target: null);
+        var deadline = topology.Parts.Deadlines.After(timeout * topology.Parts.SlowestInstanceMultiplier);
+        using var wait = topology.Parts.Waits.Create(condition, target: null);
         return (await wait.RunAsync(deadline, cancellationToken).ConfigureAwait(false)).LastObservation;
     }
 

@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Runs;
 /// <summary>Removes what the test has left on the servers, and fails it for that unless the options allow it.</summary>
 internal sealed class Leftovers(TopologyLease lease) : RestoringStep
 {
-    private readonly RequestedItems _requested = new(lease);
+    private readonly RequestedItems _requested = new(lease.Topology, lease.TestBed.Services, lease.Test);
     private IReadOnlyList<(ILeftoverCheck Check, IReadOnlyCollection<string> Items)> _itemsBefore = [];
     private Func<List<string>> _listVisitors = static () => [];
     private bool _hasOverlapped;
@@ -22,7 +22,11 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         if (!lease.IsShared && AreChecked(lease.TestBed))
         {
             _listVisitors = lease.Topology.Parts.Use.Visitors.Watch();
-            _requested.Watch();
+            if (lease.HasTest)
+            {
+                _requested.Watch();
+            }
+
             _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken)
                 .ConfigureAwait(false);
         }
@@ -39,7 +43,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         return result;
     }
 
-    public override Task RestoreAsync(TestEnd end) => lease.CleanUpAsync(end, "the removal of leftovers", RemoveOnRequestAsync);
+    public override Task RestoreAsync(TestEnd end) => lease.Cleanup.RunAsync(end, "the removal of leftovers", RemoveOnRequestAsync);
 
     public override async Task EndAsync(TestEnd end)
     {
@@ -48,7 +52,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
             return;
         }
 
-        await lease.CleanUpAsync(end, "the search for leftovers", async cancellationToken =>
+        await lease.Cleanup.RunAsync(end, "the search for leftovers", async cancellationToken =>
         {
             if (await FindOwnAsync(cancellationToken).ConfigureAwait(false) is [_, ..] leftovers)
             {
@@ -85,7 +89,8 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         var own = items.FindAll(item => BelongsToTest(item) || (WasRequested(item) && removable.Contains(item)));
         if (own.Count < items.Count)
         {
-            lease.Report($"kept {string.Join(", ", items.Except(own))}, which {string.Join(" or ", visitors)} may have created meanwhile");
+            var kept = string.Join(", ", items.Except(own));
+            lease.Test.Report($"kept {kept}, which {string.Join(" or ", visitors)} may have created meanwhile");
         }
 
         return own;
@@ -126,7 +131,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         if (notRemoved.Count > 0 && !lease.TestBed.NeedsReplacement)
         {
             lease.TestBed.MarkUnusable(
-                $"{lease.Run.Test.DisplayName} left items that could not be removed: {string.Join("; ", notRemoved)}");
+                $"{lease.Test.Name} left items that could not be removed: {string.Join("; ", notRemoved)}");
         }
 
         if (notRemoved.Count == 0 && lease.TestBed.Options.ChosenLeftovers is null)

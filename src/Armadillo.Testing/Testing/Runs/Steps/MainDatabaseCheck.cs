@@ -38,7 +38,7 @@ internal sealed partial class MainDatabaseCheck(TopologyLease lease) : TestStep
             watches = [.. _watches.Values];
         }
 
-        foreach (var watch in watches.Where(_ => lease.CanCleanUp))
+        foreach (var watch in watches.Where(_ => lease.Cleanup.CanGoOn))
         {
             // The set-up of another class may have written beside the test.
             if (await FindChangedTableAsync(watch).ConfigureAwait(false) is not { } table || watch.ListVisitors().Count > 0)
@@ -63,7 +63,7 @@ internal sealed partial class MainDatabaseCheck(TopologyLease lease) : TestStep
 
     private void Fail(TestEnd end, string change)
     {
-        lease.TestBed.RequestReplacement($"{lease.Run.Test.DisplayName} has changed the main database");
+        lease.TestBed.RequestReplacement($"{lease.Test.Name} has changed the main database");
         end.Problems.Add(new InvalidOperationException($"{change}, which parallel tests share. "
             + "Use the ConnectionString of the test's own database instead of the fixture's, or put [ExclusiveAccess] on the class."));
     }
@@ -106,7 +106,7 @@ internal sealed partial class MainDatabaseCheck(TopologyLease lease) : TestStep
         }
         catch (Exception e)
         {
-            lease.Report($"the main database could not be checked for writes: {e.GetFirstLine()}");
+            lease.Test.Report($"the main database could not be checked for writes: {e.GetFirstLine()}");
             return null;
         }
     }

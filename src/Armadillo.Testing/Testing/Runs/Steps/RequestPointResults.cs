@@ -18,12 +18,13 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
         {
             foreach (var point in points.Where(point => point.HasInterruptedInstance))
             {
-                await lease.CleanUpAsync(end, $"clearing the {point}", token => StopApplicationsAsync(point, token)).ConfigureAwait(false);
+                await lease.Cleanup.RunAsync(end, $"clearing the {point}", token => StopApplicationsAsync(point, token))
+                    .ConfigureAwait(false);
             }
         }
 
-        Report(points, end, lease.Run, mayHaveMissed: lease.Crash is not null);
-        if (lease.HasTest && end.Outcome == TestOutcome.Passed && lease.Crash is null)
+        Report(points, end, lease.Run, mayHaveMissed: lease.Cleanup.Crash is not null);
+        if (lease.HasTest && end.Outcome == TestOutcome.Passed && lease.Cleanup.Crash is null)
         {
             var token = lease.Run.CancellationToken;
             var doubts = await Task.WhenAll(points.Select(point => PointDoubts.FindByControlAsync(point, lease.Topology, token)))
@@ -96,7 +97,7 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
         foreach (var application in lease.Baseline!.GetApplications().Intersect(Dependents.Find(lease.Topology, servers)))
         {
             await application.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
-            lease.Run.WriteOutput($"[{lease.Topology.Name}] {application.Name} stopped, because the {point} still held a request");
+            lease.Test.WriteLine($"{application.Name} stopped, because the {point} still held a request");
         }
     }
 }

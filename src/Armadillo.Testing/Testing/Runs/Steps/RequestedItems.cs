@@ -5,23 +5,23 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Runs;
 
 /// <summary>The items that the HTTP requests of one test have created, with whichever client, and not removed again.</summary>
-internal sealed class RequestedItems(TopologyLease lease)
+internal sealed class RequestedItems(Topology topology, IServiceProvider services, LeasedTest test)
 {
     private readonly ConcurrentDictionary<(string Kind, string Item), bool> _items = [];
 
     /// <summary>Follows the requests until another test does.</summary>
     public void Watch()
     {
-        var kits = lease.TestBed.Services.GetServices<KitCreatedItems>().ToList();
-        if (!lease.HasTest || kits.Count == 0)
+        var kits = services.GetServices<KitCreatedItems>().ToList();
+        if (kits.Count == 0)
         {
             return;
         }
 
-        lease.Topology.Parts.Requests.OnResponse = (test, server, response) =>
+        topology.Parts.Requests.OnResponse = (sender, server, response) =>
         {
             // Some frameworks run the set-up of a class inside of its first test.
-            if (ReferenceEquals(test, lease.Run.Test) && ResourceOwner.Current is not { Test: null })
+            if (ReferenceEquals(sender, test.Run.Test) && ResourceOwner.Current is not { Test: null })
             {
                 kits.SelectMany(kit => kit.List(server, response)).ToList().ForEach(Note);
             }

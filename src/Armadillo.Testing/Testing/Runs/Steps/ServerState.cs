@@ -30,13 +30,13 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
 
     public override async Task RestoreAsync(TestEnd end)
     {
-        if (lease.IsShared || lease.TestBed.IsStopping)
+        if (lease.TestBed.IsStopping)
         {
             return;
         }
 
-        await lease.CleanUpAsync(end, "the recovery of the servers", RestoreServersAsync).ConfigureAwait(false);
-        if (_uncleanRemovals.Count > 0 && lease.Crash is null)
+        await lease.Cleanup.RunAsync(end, "the recovery of the servers", RestoreServersAsync).ConfigureAwait(false);
+        if (_uncleanRemovals.Count > 0 && lease.Cleanup.Crash is null)
         {
             // The end of the fixture reports only the servers that are still there.
             var stop = new TopologyStopResult(_uncleanRemovals, [], Topology.Workspace.Directory) { KeepReason = Topology.Workspace.KeepReason };
@@ -104,7 +104,7 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
         }
 
         Topology.Events.Append(new Note($"cleaned up: {string.Join(", ", actions)}"));
-        lease.Run.WriteOutput($"[{Topology.Name}] cleaned up after the test: {string.Join(", ", actions)}");
+        lease.Test.WriteLine($"cleaned up after the test: {string.Join(", ", actions)}");
     }
 
     private void RequestReplacementIfChanged()
@@ -141,7 +141,7 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
         {
             lease.TestBed.RequestReplacement("it has not recovered from that test");
-            lease.Run.WriteOutput($"[{Topology.Name}] has not recovered from this test; the next one gets a fresh topology: {e.Message}");
+            lease.Test.WriteLine($"has not recovered from this test; the next one gets a fresh topology: {e.Message}");
         }
     }
 

@@ -4,7 +4,7 @@ using Armadillo.Testing.Sanitizers;
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Fails the test for what happened on the servers meanwhile, even if its body passed: log lines, alerts, reports of sanitizers.</summary>
-internal sealed class ServerWarnings(TopologyLease lease) : TestStep
+internal sealed class ServerWarnings(Topology topology, TestOptions options, LeasedTest test) : TestStep
 {
     private const int MaxLines = 20;
 
@@ -14,30 +14,28 @@ internal sealed class ServerWarnings(TopologyLease lease) : TestStep
     private IReadOnlyList<Instance> _instancesBefore = [];
     private IReadOnlyList<Instance> _addedInstances = [];
 
-    private Topology Topology => lease.Topology;
-
     public override Task BeginAsync()
     {
-        _eventCount = Topology.Events.Events.Count;
-        _instancesBefore = [.. Topology.Instances];
+        _eventCount = topology.Events.Events.Count;
+        _instancesBefore = [.. topology.Instances];
         _logMarks = [.. _instancesBefore.Where(instance => instance.Plan.Spec.ForbiddenLogTexts.Count > 0).Select(instance => (instance, instance.Log.Mark()))];
-        _sanitizerReportCount = Topology.SanitizerReports.Count;
+        _sanitizerReportCount = topology.SanitizerReports.Count;
         return Task.CompletedTask;
     }
 
     public override Task ExamineAsync(TestEnd end)
     {
         // The cleanup removes them.
-        _addedInstances = [.. Topology.Instances.Except(_instancesBefore)];
+        _addedInstances = [.. topology.Instances.Except(_instancesBefore)];
         return Task.CompletedTask;
     }
 
     public override Task EndAsync(TestEnd end)
     {
-        var warnings = Topology.Events.Events.Skip(_eventCount).OfType<Note>().Where(note => note.IsWarning);
+        var warnings = topology.Events.Events.Skip(_eventCount).OfType<Note>().Where(note => note.IsWarning);
         foreach (var text in warnings.Select(note => note.Text).Distinct())
         {
-            lease.Run.WriteOutput(Topology.HideSecrets($"[{Topology.Name}] {text}"));
+            test.Run.WriteOutput(topology.HideSecrets($"[{topology.Name}] {text}"));
         }
 
         foreach (var finding in FindForbiddenLines().Concat(FindAlerts()).Concat(FindSanitizerReports()).ToList())
@@ -56,7 +54,7 @@ internal sealed class ServerWarnings(TopologyLease lease) : TestStep
             var lines = instance.Log.Find(new LogScanner(spec.ForbiddenLogTexts, spec.HarmlessLogTexts), mark, MaxLines);
             if (lines.Count > 0)
             {
-                yield return new LogTextException(instance.Name, [.. lines.Select(Topology.Parts.Secrets.ApplyWithNewFiles)]);
+                yield return new LogTextException(instance.Name, [.. lines.Select(topology.Parts.Secrets.ApplyWithNewFiles)]);
             }
         }
     }
@@ -64,22 +62,24 @@ internal sealed class ServerWarnings(TopologyLease lease) : TestStep
     /// <summary>Finds alerts raised during this test. They fail every test that used the topology at that time.</summary>
     private IEnumerable<Exception> FindAlerts()
     {
-        var alerts = lease.TestBed.Options.FailOnAlerts
-            ? Topology.Events.Events.Skip(_eventCount).OfType<AlertRaised>().Select(alert => alert.Text).ToList()
+        var alerts = options.FailOnAlerts
+            ? topology.Events.Events.Skip(_eventCount).OfType<AlertRaised>().Select(alert => alert.Text).ToList()
             : [];
-        return alerts.Count > 0 ? [new AlertException(alerts.ConvertAll(Topology.Parts.Secrets.ApplyWithNewFiles))] : [];
+        return alerts.Count > 0 ? [new AlertException(alerts.ConvertAll(topology.Parts.Secrets.ApplyWithNewFiles))] : [];
     }
 
     private IEnumerable<Exception> FindSanitizerReports()
     {
-        foreach (var instance in Topology.Instances)
+        foreach (var instance in topology.Instances)
         {
-            Topology.Parts.Sanitizers.Collect(instance);
+            topology.Parts.Sanitizers.Collect(instance);
         }
 
         // A crash report already contains those of its process.
-        var reports = Topology.CrashReports.FirstUnaccepted is null ? SanitizerOutput.Merge(Topology.SanitizerReports.Skip(_sanitizerReportCount)) : [];
-        var failsOnSanitizers = Topology.Parts.Services.CrashOptions.Sanitizers == SanitizerMode.FailTest;
+        var reports = topology.CrashReports.FirstUnaccepted is null
+            ? SanitizerOutput.Merge(topology.SanitizerReports.Skip(_sanitizerReportCount))
+            : [];
+        var failsOnSanitizers = topology.Parts.Services.CrashOptions.Sanitizers == SanitizerMode.FailTest;
         return reports.Count > 0 && failsOnSanitizers ? [new SanitizerException(reports)] : [];
     }
 }

@@ -28,7 +28,7 @@ internal sealed class ServersWithoutKit(TopologyLease lease) : RestoringStep
         {
             if (server.Plan.CallbackServer?.Current.Verify is { } verify)
             {
-                await lease.CleanUpAsync(end, $"the check of {server.Name}", token => VerifyAsync(server, verify, end, token))
+                await lease.Cleanup.RunAsync(end, $"the check of {server.Name}", token => VerifyAsync(server, verify, end, token))
                     .ConfigureAwait(false);
             }
 
@@ -74,11 +74,11 @@ internal sealed class ServersWithoutKit(TopologyLease lease) : RestoringStep
         {
             var reason = $"{server.Name} was restarted, and may have lost its data";
             lease.TestBed.RequestReplacement(reason);
-            lease.Report($"the next test gets a fresh topology: {reason}");
+            lease.Test.Report($"the next test gets a fresh topology: {reason}");
         }
         else if (losesFixtureData)
         {
-            lease.Report($"{server.Name} was restarted, and has lost whatever OnStartedAsync gave it, because this topology cannot be "
+            lease.Test.Report($"{server.Name} was restarted, and has lost whatever OnStartedAsync gave it, because this topology cannot be "
                 + "replaced by a fresh one. Set it up in its start callback instead.");
         }
     }

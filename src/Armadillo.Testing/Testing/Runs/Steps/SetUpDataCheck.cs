@@ -19,7 +19,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease) : TestStep
 
         foreach (var note in Data.TakeNotes())
         {
-            lease.Report(note);
+            lease.Test.Report(note);
         }
 
         if (!Data.IsInUse)

@@ -1,25 +1,27 @@
+using Armadillo.Testing.TestBeds;
+
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Marks begin and end of the test in the event log, so that faults, crashes and requests in between belong to it.</summary>
-internal sealed class TestMark(TopologyLease lease) : TestStep
+internal sealed class TestMark(TestBed testBed, Topology topology, LeasedTest test, bool isShared) : TestStep
 {
     public override Task BeginAsync()
     {
-        lease.TestBed.NoteTestBegun();
-        var access = lease.TestBed.Access;
-        lease.Topology.Parts.Use.HasOneUser = () => access.HasOneHolder;
-        lease.Topology.Events.CurrentTest = lease.IsShared ? null : lease.Run.Test.DisplayName;
-        lease.Topology.Events.Append(new TestStarted { Test = lease.Run.Test.DisplayName });
+        testBed.NoteTestBegun();
+        var access = testBed.Access;
+        topology.Parts.Use.HasOneUser = () => access.HasOneHolder;
+        topology.Events.CurrentTest = isShared ? null : test.Name;
+        topology.Events.Append(new TestStarted { Test = test.Name });
         return Task.CompletedTask;
     }
 
     public override Task ExamineAsync(TestEnd end)
     {
-        lease.Topology.Parts.Use.HasTestTimedOut = end.IsTimeout;
-        if (!lease.IsShared)
+        topology.Parts.Use.HasTestTimedOut = end.IsTimeout;
+        if (!isShared)
         {
             // It applied to the test, not to the cleanup.
-            lease.Topology.TestDeadline = Deadline.Never;
+            topology.TestDeadline = Deadline.Never;
         }
 
         return Task.CompletedTask;
@@ -27,11 +29,11 @@ internal sealed class TestMark(TopologyLease lease) : TestStep
 
     public override Task EndAsync(TestEnd end)
     {
-        lease.Topology.Events.Append(new TestEnded(end.Outcome.ToString()) { Test = lease.Run.Test.DisplayName });
-        lease.Topology.Events.CurrentTest = null;
-        if (!lease.IsShared)
+        topology.Events.Append(new TestEnded(end.Outcome.ToString()) { Test = test.Name });
+        topology.Events.CurrentTest = null;
+        if (!isShared)
         {
-            lease.Topology.Parts.Crashes.ForgetExpectations();
+            topology.Parts.Crashes.ForgetExpectations();
         }
 
         return Task.CompletedTask;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Kits;
 
@@ -48,7 +49,7 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
             return;
         }
 
-        await lease.CleanUpAsync(end, "the removal of the test's resources", token => ReleaseAsync(arguments, end).WaitAsync(token))
+        await lease.Cleanup.RunAsync(end, "the removal of the test's resources", token => ReleaseAsync(arguments, end).WaitAsync(token))
             .ConfigureAwait(false);
 
         // The cleanup is omitted after a crash, but services must always be disposed.

@@ -14,41 +14,52 @@ namespace Armadillo.Testing.Runs;
 /// </remarks>
 internal static class TestSteps
 {
-    public static TestStep[] Create(TopologyLease lease) =>
-    [
-        new TestMark(lease),
-        new FailureReport(lease),
-        new SetUpDataCheck(lease),
-        new HeldPointsOff(lease),
-        new QuietServers(lease),
-        new KitStateCapture(lease),
-        new UsageGrowth(lease),
-        new ServerWarnings(lease),
-        new CrashFailure(lease),
-        new FaultResults(lease),
-        lease.ChangedRows.CompareServers,
-        new FailureHint(lease),
-        new ForeignServerResults(lease),
-        new ApplicationCrashes(lease),
-        new Leftovers(lease),
-        new LeaderState(lease),
-        lease.Scope?.Startups.CreateCheck(lease, lease.Scope) ?? new NoStep(),
-        new FixtureReset(lease),
-        new BaselineReset(lease),
-        lease.Scope?.SavedAddresses.CreateCheck(lease) ?? new NoStep(),
-        lease.ChangedRows.ReadServers,
-        lease.EndedConnections,
-        new RequestsOfTest(lease),
-        new ClientState(lease),
-        lease.MainDatabaseCheck,
-        new TestResources(lease),
-        lease.ChangedRows.CompareResources,
-        new ServersWithoutKit(lease),
-        new ServerState(lease),
-        new FailurePointResults(lease),
-        new RequestPointResults(lease),
-        new HeldPointsOn(lease),
-    ];
+    private static readonly TestStep _none = new NoStep();
+
+    /// <summary>Creates the steps of a lease. Each has the same place in every lease, so one that does not apply leaves a gap.</summary>
+    public static TestStep[] Create(TopologyLease lease)
+    {
+        var (testBed, topology, test, cleanup) = (lease.TestBed, lease.Topology, lease.Test, lease.Cleanup);
+        var (services, options, scope, isShared) = (testBed.Services, testBed.Options, lease.Scope, lease.IsShared);
+        var setUps = lease.SetUp?.Chain ?? [];
+        return
+        [
+            new TestMark(testBed, topology, test, isShared),
+            new FailureReport(lease),
+            new SetUpDataCheck(lease),
+            IfAlone(new HeldPointsOff(topology.Parts.HeldFailurePoints, setUps, test, cleanup)),
+            options.WaitUntilQuiet ? IfAlone(new QuietServers(services, test)) : _none,
+            IfAlone(new KitStateCapture(testBed, test)),
+            new UsageGrowth(testBed, topology, test, isShared),
+            new ServerWarnings(topology, options, test),
+            new CrashFailure(testBed, topology, test, cleanup, isShared),
+            new FaultResults(testBed, topology.Parts.Faults, test, cleanup, isShared),
+            lease.ChangedRows.CompareServers,
+            new FailureHint(lease),
+            new ForeignServerResults(topology, services, test),
+            new ApplicationCrashes(topology),
+            new Leftovers(lease),
+            IfAlone(new LeaderState(testBed, topology, test, cleanup)),
+            scope?.Startups.CreateCheck(lease, scope) ?? _none,
+            IfAlone(new FixtureReset(lease)),
+            new BaselineReset(lease),
+            scope?.SavedAddresses.CreateCheck(lease) ?? _none,
+            lease.ChangedRows.ReadServers,
+            lease.EndedConnections,
+            testBed.SharesData ? _none : IfAlone(new RequestsOfTest(topology, test)),
+            IfAlone(new ClientState(topology)),
+            lease.MainDatabaseCheck,
+            new TestResources(lease),
+            lease.ChangedRows.CompareResources,
+            IfAlone(new ServersWithoutKit(lease)),
+            IfAlone(new ServerState(lease)),
+            IfAlone(new FailurePointResults(topology, test, cleanup)),
+            new RequestPointResults(lease),
+            new HeldPointsOn(testBed, topology, setUps, test, isShared),
+        ];
+
+        TestStep IfAlone(TestStep step) => isShared ? _none : step;
+    }
 
     /// <summary>Begins the steps. After an exception, <see cref="EndAsync"/> ends those that have begun.</summary>
     public static async Task BeginAsync(IReadOnlyList<TopologyLease> leases)

@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Runs;
 /// Fails the test for leaks: servers that use more than the options allow, compared with the begin of the test, or with the first test of its class. The
 /// end of a class is not awaited, because then no test could fail, and the one that exceeds the limit would not be known.
 /// </summary>
-internal sealed class UsageGrowth(TopologyLease lease) : TestStep
+internal sealed class UsageGrowth(TestBed testBed, Topology topology, LeasedTest test, bool isShared) : TestStep
 {
     /// <summary>Servers close connections and free memory a moment after a test.</summary>
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(1);
@@ -16,15 +16,13 @@ internal sealed class UsageGrowth(TopologyLease lease) : TestStep
     private IReadOnlyList<UsageLimit> _classLimits = [];
     private Dictionary<ProcessIdentity, ProcessUsage> _usageBefore = [];
 
-    private TestBed TestBed => lease.TestBed;
-
-    private TestIdentity Test => lease.Run.Test;
+    private TestIdentity Test => test.Run.Test;
 
     public override Task BeginAsync()
     {
         // Connections of other tests come and go.
-        _testLimits = lease.IsShared ? [] : UsageLimit.ForTest(TestBed.Options);
-        _classLimits = Test.ClassName is null ? [] : UsageLimit.ForClass(TestBed.Options);
+        _testLimits = isShared ? [] : UsageLimit.ForTest(testBed.Options);
+        _classLimits = Test.ClassName is null ? [] : UsageLimit.ForClass(testBed.Options);
         _usageBefore = _testLimits.Count + _classLimits.Count == 0
             ? []
             : MeasureServers().ToDictionary(server => server.Process, server => server.Usage);
@@ -39,13 +37,13 @@ internal sealed class UsageGrowth(TopologyLease lease) : TestStep
             return;
         }
 
-        var time = lease.Topology.Parts.Services.Time;
+        var time = topology.Parts.Services.Time;
         var deadline = Deadline.After(SettleTimeout, time);
         while (true)
         {
-            var wasAlone = TestBed.HasOneUser;
+            var wasAlone = testBed.HasOneUser;
             var servers = MeasureServers();
-            var isComparable = wasAlone && TestBed.HasOneUser;
+            var isComparable = wasAlone && testBed.HasOneUser;
             List<Exception> problems = [.. FindSinceTestBegan(servers), .. isComparable ? FindSinceFirstTest(servers) : []];
             if (problems.Count == 0 || deadline.HasPassed)
             {
@@ -77,7 +75,7 @@ internal sealed class UsageGrowth(TopologyLease lease) : TestStep
 
     private IEnumerable<Exception> FindSinceFirstTest(List<(string Name, ProcessIdentity Process, ProcessUsage Usage)> servers) =>
         from server in servers
-        let baseline = TestBed.UsageBaselines.Find(Test.ClassName, server.Process)
+        let baseline = testBed.UsageBaselines.Find(Test.ClassName, server.Process)
         where baseline is not null
         from limit in _classLimits
         let before = limit.Read(baseline.Usage)
@@ -93,13 +91,13 @@ internal sealed class UsageGrowth(TopologyLease lease) : TestStep
     {
         foreach (var (_, process, usage) in servers.Where(server => _classLimits.Count > 0 && _usageBefore.ContainsKey(server.Process)))
         {
-            TestBed.UsageBaselines.Set(Test.ClassName!, process, new UsageBaseline(Test.DisplayName, usage), replace);
+            testBed.UsageBaselines.Set(Test.ClassName!, process, new UsageBaseline(Test.DisplayName, usage), replace);
         }
     }
 
     private List<(string Name, ProcessIdentity Process, ProcessUsage Usage)> MeasureServers()
     {
         var withSockets = _testLimits.Concat(_classLimits).Any(limit => limit.Option.Contains("Sockets", StringComparison.Ordinal));
-        return [.. ServerUsageReport.Measure(TestBed.Topology, withSockets)];
+        return [.. ServerUsageReport.Measure(testBed.Topology, withSockets)];
     }
 }

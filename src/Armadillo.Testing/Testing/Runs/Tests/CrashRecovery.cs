@@ -26,7 +26,7 @@ internal sealed class CrashRecovery
     }
 
     /// <summary>Remembers a lease that has ended without its cleanup.</summary>
-    public void Add(TopologyLease lease) => _interrupted.Enqueue((lease, lease.Crash));
+    public void Add(TopologyLease lease) => _interrupted.Enqueue((lease, lease.Cleanup.Crash));
 
     /// <summary>Forgets the tests that a crash has interrupted.</summary>
     public void Forget() => _interrupted.Clear();

@@ -83,7 +83,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         var baseline = lease.Baseline!;
         baseline.Discard();
         var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
-        lines.ForEach(lease.Report);
+        lines.ForEach(lease.Test.Report);
         ForbidReplacement();
     }
 

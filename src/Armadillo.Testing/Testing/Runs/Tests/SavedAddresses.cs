@@ -104,7 +104,7 @@ internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
 
         public override async Task ExamineAsync(TestEnd end)
         {
-            if (!lease.IsPrecaution || !lease.CanCleanUp || addresses.IsDeclared(lease.TestBed))
+            if (!lease.IsPrecaution || !lease.Cleanup.CanGoOn || addresses.IsDeclared(lease.TestBed))
             {
                 return;
             }

@@ -255,7 +255,7 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, TestScope test)
                 _leases.Remove(lease);
             }
 
-            if (lease.Crash is not null && lease.BegunStepCount > 0)
+            if (lease.Cleanup.Crash is not null && lease.BegunStepCount > 0)
             {
                 lease.Recovery?.Add(lease);
             }

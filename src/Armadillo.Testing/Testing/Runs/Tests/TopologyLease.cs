@@ -9,9 +9,6 @@ namespace Armadillo.Testing.Runs;
 /// <remarks>It is created when the test has entered the test bed, which may have replaced the topology for it.</remarks>
 internal sealed class TopologyLease
 {
-    private CleanupClock? _cleanupClock;
-    private CrashReport? _crashDuringCleanup;
-    private bool _hasCleanupFailed;
     private int _releasedResourceCount;
 
     public TopologyLease(TestBed testBed, ITestRun run, bool isShared, TestScope? scope)
@@ -19,10 +16,11 @@ internal sealed class TopologyLease
         Scope = scope;
         TestBed = testBed;
         Topology = testBed.Topology;
-        Run = run;
+        Test = new LeasedTest(Topology, run);
+        Cleanup = new StepCleanup(testBed, Topology, Test);
         IsShared = isShared;
         ChangedRows = new ChangedRows(this);
-        EndedConnections = new EndedConnections(this);
+        EndedConnections = new EndedConnections(Topology, testBed.Disconnections, Test, isShared);
         MainDatabaseCheck = new MainDatabaseCheck(this);
         Steps = TestSteps.Create(this);
     }
@@ -32,7 +30,11 @@ internal sealed class TopologyLease
     /// <summary>The topology of this test; the fixture may get another one later.</summary>
     public Topology Topology { get; }
 
-    public ITestRun Run { get; private set; }
+    public LeasedTest Test { get; }
+
+    public ITestRun Run => Test.Run;
+
+    public StepCleanup Cleanup { get; }
 
     /// <summary>Whether other tests may use the topology at the same time.</summary>
     public bool IsShared { get; }
@@ -70,9 +72,6 @@ internal sealed class TopologyLease
 
     public MainDatabaseCheck MainDatabaseCheck { get; }
 
-    /// <summary>False after a crash, or when a part of the cleanup has failed.</summary>
-    public bool CanCleanUp => !_hasCleanupFailed && Crash is null;
-
     /// <summary>How often code has asked for a reset since the lease began.</summary>
     public int ResetCount { get; private set; }
 
@@ -83,19 +82,8 @@ internal sealed class TopologyLease
     /// <summary>What the servers return to after the test; null when other tests use them at the same time.</summary>
     public TopologyBaseline? Baseline => IsShared ? null : TestBed.Services.GetRequiredService<BaselineStore>().GetActive(Topology);
 
-    /// <summary>The crash that fails the test; null when there is none.</summary>
-    public CrashReport? Crash => Topology.CrashReports.FirstUnaccepted ?? _crashDuringCleanup;
-
     /// <inheritdoc cref="TestBed.CleanupTimeout"/>
     public TimeSpan CleanupTimeout => TestBed.CleanupTimeout;
-
-    /// <summary>Writes a line to the output of the test and to the timeline.</summary>
-    public void Report(string line)
-    {
-        line = Topology.Parts.Secrets.ApplyWithNewFiles(line);
-        Topology.Events.Append(new Note(line));
-        Run.WriteOutput($"[{Topology.Name}] {line}");
-    }
 
     /// <summary>Adds a warning that belongs to no test to the timeline. The console shows it once in a run.</summary>
     public void WarnOnce(string text)
@@ -114,8 +102,8 @@ internal sealed class TopologyLease
         var end = new TestEnd(TestOutcome.Passed, failure: null);
         await TestSteps.RestoreAsync(this, end).ConfigureAwait(false);
         ResetCount++;
-        RestartCleanupClock();
-        if (Crash is { } crash)
+        Cleanup.RestartClock();
+        if (Cleanup.Crash is { } crash)
         {
             throw new InstanceCrashedException(crash);
         }
@@ -129,9 +117,8 @@ internal sealed class TopologyLease
     /// <exception cref="TestCleanupException">The cleanup failed.</exception>
     public async Task ResumeCleanupAsync(ITestRun run)
     {
-        Run = run;
-        _crashDuringCleanup = null;
-        RestartCleanupClock();
+        Test.Run = run;
+        Cleanup.Resume();
         var end = new TestEnd(TestOutcome.Failed, failure: null);
 
         // The kits tell by this name what the test has created.
@@ -145,7 +132,7 @@ internal sealed class TopologyLease
             Topology.Events.CurrentTest = null;
         }
 
-        if (Crash is { } crash)
+        if (Cleanup.Crash is { } crash)
         {
             throw new InstanceCrashedException(crash);
         }
@@ -169,48 +156,5 @@ internal sealed class TopologyLease
         {
             await step.BeginAsync().ConfigureAwait(false);
         }
-    }
-
-    /// <summary>Gives the next part of the cleanup the whole timeout.</summary>
-    public void RestartCleanupClock() => _cleanupClock = null;
-
-    /// <summary>
-    /// Runs a part of the cleanup. After a crash, or when an earlier part has failed, the remaining parts are omitted, and the next test
-    /// gets a fresh topology or none.
-    /// </summary>
-    public async Task CleanUpAsync(TestEnd end, string activity, Func<CancellationToken, Task> cleanUpAsync)
-    {
-        if (!CanCleanUp)
-        {
-            return;
-        }
-
-        _cleanupClock ??= new CleanupClock(Topology, CleanupTimeout);
-        try
-        {
-            await _cleanupClock.RunAsync(activity, cleanUpAsync).ConfigureAwait(false);
-        }
-        catch (InstanceCrashedException e)
-        {
-            _crashDuringCleanup = e.Report;
-        }
-        catch (Exception e)
-        {
-            OnCleanupFailed(end, e);
-        }
-    }
-
-    private void OnCleanupFailed(TestEnd end, Exception cause)
-    {
-        _hasCleanupFailed = true;
-        var message = Topology.Parts.Secrets.ApplyWithNewFiles(cause.Message);
-        if (TestBed.NeedsReplacement)
-        {
-            Run.WriteOutput($"[{Topology.Name}] the cleanup was not completed; the next test gets a fresh topology: {message}");
-            return;
-        }
-
-        TestBed.MarkUnusable($"the cleanup after {Run.Test.DisplayName} failed: {message}");
-        end.Problems.Add(new TestCleanupException(Topology.Name, message, cause));
     }
 }

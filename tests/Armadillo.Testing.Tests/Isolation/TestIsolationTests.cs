@@ -319,7 +319,7 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
 
     private Task<TestScope> BeginAsync(string name, params object[] fixtures) => _run.BeginAsync(new FakeTest(name), typeof(object), fixtures, []);
 
-    private sealed class ExplainedFailure(bool isExplained) : Exception, Callbacks.IExplainedFailure
+    private sealed class ExplainedFailure(bool isExplained) : Exception, Testing.Callbacks.IExplainedFailure
     {
         public bool IsExplained => isExplained;
     }

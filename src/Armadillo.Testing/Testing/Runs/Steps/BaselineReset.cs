@@ -118,6 +118,6 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
     {
         note = note with { Text = lease.Topology.Parts.Secrets.ApplyWithNewFiles(note.Text) };
         lease.Topology.Events.Append(new Note($"cleaned up: {note.Text}"));
-        lease.Test.WriteLine($"{note.Describe()}");
+        lease.Test.WriteLine(note.Describe());
     }
 }

@@ -181,7 +181,7 @@ internal sealed class ChangedRows(TopologyLease lease)
         Topology.Parts.Secrets.AddFiles();
         var report = new ChangeReport(changes, Topology.Parts.Secrets);
         var hasBundle = lease.TestBed.Options.FailureBundles;
-        lease.Test.WriteLine($"{report.ToOutput(hasBundle)}");
+        lease.Test.WriteLine(report.ToOutput(hasBundle));
         if (hasBundle && changes.Tables.Count > 0)
         {
             Sections.Add(report.ToSection());

@@ -132,7 +132,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
     {
         if (end.Outcome == TestOutcome.Failed && lease.TestBed.HasRestartedApplication)
         {
-            lease.Test.WriteLine($"the application started on the data of an earlier start. If this test passes alone, "
+            lease.Test.WriteLine("the application started on the data of an earlier start. If this test passes alone, "
                 + "set Tests:Sharing to Fixture, which gives each class new servers.");
         }
     }

@@ -66,6 +66,17 @@ apply_upgrade_steps() {
     sed -i 's/{cache:address}/{cache:connectionString}/g' "$file"
     echo "Passed the connection string of Redis in $file."
   done
+  add_using Events 'EventLog|ConditionObserved|InstanceStateChanged'
+  add_using Diagnostics TopologyPage
+}
+
+# Imports a namespace in each sample that names one of the types that have moved there.
+add_using() {
+  local file
+  for file in $(grep -rlwE "$2" --include='*.cs' samples); do
+    sed -i "1i using Armadillo.Testing.$1;" "$file"
+    echo "Imported Armadillo.Testing.$1 in $file."
+  done
 }
 
 # A sample that is a program runs through the tests that refer to it, which are in another sample or in tests/NAME.Tests.

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Armadillo.Testing;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.ArangoDb;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Benchmarks;
 

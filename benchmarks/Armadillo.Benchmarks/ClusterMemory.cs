@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.ArangoDb;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Benchmarks;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Misbehaver;
 
 namespace Armadillo.Benchmarks;

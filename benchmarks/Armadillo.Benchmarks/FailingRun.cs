@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Benchmarks;
 

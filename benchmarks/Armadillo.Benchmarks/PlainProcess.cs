@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Benchmarks;
 

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using Armadillo.Testing;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,4 +1,5 @@
 using Armadillo.Testing;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Benchmarks;
 

@@ -4,6 +4,7 @@ using Armadillo.Testing;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.ArangoDb;
 using Armadillo.Testing.ArangoDb.Http;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Misbehaver;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing;
+using Armadillo.Testing.Events;
 using Spectre.Console;
 
 namespace ClusterTour;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
+using Armadillo.Testing.Diagnostics;
 
 namespace ClusterTour;
 

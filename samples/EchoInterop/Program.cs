@@ -3,6 +3,7 @@
 //   dotnet run --project samples/EchoInterop -- --containers    from the images redis:7 and node:20: needs Docker or Podman on Linux
 using System.Diagnostics;
 using Armadillo.Testing;
+using Armadillo.Testing.Events;
 using EchoInterop;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;

@@ -3,6 +3,7 @@ using System.Globalization;
 using Armadillo.Testing.Containers.Engines;
 using Armadillo.Testing.Containers.Images;
 using Armadillo.Testing.Containers.Launch;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.TUnit;
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Kits;
 using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 
 namespace Armadillo.Testing.Applications.Tests;

@@ -1,6 +1,7 @@
 using Armadillo.Testing.Containers.Engines;
 using Armadillo.Testing.Containers.Images;
 using Armadillo.Testing.Containers.Launch;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.TestBeds;
 using Docker.DotNet.Models;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,6 @@
 using System.Text;
 using Armadillo.Testing.Containers.Images;
+using Armadillo.Testing.Events;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Containers.Tests;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.MongoDb;
 using Armadillo.Testing.RabbitMq;

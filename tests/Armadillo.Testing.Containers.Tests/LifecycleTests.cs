@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.Containers.Tests;
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.RequestFailures;

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Tests;
 using Armadillo.Testing.Standby;
 using Docker.DotNet.Models;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Tests.Time;
 using Microsoft.Extensions.DependencyInjection;
 

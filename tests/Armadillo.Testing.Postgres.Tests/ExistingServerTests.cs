@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Postgres.Existing;
 using Armadillo.Testing.Tests.Baselines;
 using Npgsql;

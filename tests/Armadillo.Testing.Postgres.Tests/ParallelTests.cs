@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Postgres.Tests;
 

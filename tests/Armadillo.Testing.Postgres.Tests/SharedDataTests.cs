@@ -1,5 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 using Npgsql;
 

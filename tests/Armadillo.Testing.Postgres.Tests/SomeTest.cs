@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Postgres.Tests;
 
 /// <summary>A test that no framework runs.</summary>

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.RealServers.Tests;
 

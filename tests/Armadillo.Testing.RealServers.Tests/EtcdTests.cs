@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.RealServers.Tests;
 
 public sealed class EtcdTests : ServerTest

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Events;
+
 namespace Armadillo.Testing.RealServers.Tests;
 
 public sealed class MixedTopologyTests : ServerTest

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.RealServers.Tests;
 

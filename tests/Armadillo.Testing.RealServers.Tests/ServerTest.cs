@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.RealServers.Tests;

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Diagnostics;
 
 
 namespace ClusterTour.Tests;

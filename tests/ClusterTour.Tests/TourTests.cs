@@ -4,6 +4,8 @@ using System.Text.RegularExpressions;
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 
 
 namespace ClusterTour.Tests;

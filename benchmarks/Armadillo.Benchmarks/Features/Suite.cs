@@ -1,5 +1,6 @@
 using Armadillo.Testing;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Benchmarks.Features;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Bundles;

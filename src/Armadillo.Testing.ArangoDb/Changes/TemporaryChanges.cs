@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Changes;

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
 using Armadillo.Testing.ArangoDb.Topologies;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Cleanup;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.ArangoDb.Databases;
 
 /// <summary>Explains an argument that names no collection.</summary>

@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Authentication;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Deployments;
 

@@ -1,4 +1,6 @@
 using Armadillo.Testing.ArangoDb.Http;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Dumps;
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.FailurePoints;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb;

@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Http;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Health;
 

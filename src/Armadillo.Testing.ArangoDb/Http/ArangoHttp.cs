@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
 using Flurl.Http;
 
 namespace Armadillo.Testing.ArangoDb.Http;

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.ArangoDb.Http;
 
 /// <summary>Creates conditions that send requests as the superuser, over the transport of the spec.</summary>

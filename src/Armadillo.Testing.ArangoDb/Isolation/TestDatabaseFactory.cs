@@ -4,6 +4,7 @@ using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Migrations;
 using Armadillo.Testing.ArangoDb.Topologies;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Isolation;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Migrations;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Events;
+
 namespace Armadillo.Testing.ArangoDb.Operations;
 
 /// <summary>Marks the start and end of each test in the agency's log, so that a dump shows what was written during a test.</summary>

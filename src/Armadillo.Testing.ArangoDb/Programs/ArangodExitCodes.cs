@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+
 namespace Armadillo.Testing.ArangoDb.Programs;
 
 /// <summary>Meanings of arangod's exit codes (3.12).</summary>

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Programs;
 

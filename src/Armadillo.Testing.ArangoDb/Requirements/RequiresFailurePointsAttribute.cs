@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Requirements;
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.ArangoDb;

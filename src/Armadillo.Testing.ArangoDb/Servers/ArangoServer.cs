@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Servers;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Recordings;
 
 namespace Armadillo.Testing.ArangoDb;

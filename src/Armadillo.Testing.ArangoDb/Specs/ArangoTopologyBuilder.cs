@@ -4,6 +4,7 @@ using Armadillo.Testing.ArangoDb.Dumps;
 using Armadillo.Testing.ArangoDb.Health;
 using Armadillo.Testing.ArangoDb.Programs;
 using Armadillo.Testing.ArangoDb.Templates;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Specs;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Armadillo.Testing.ArangoDb.Authentication;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Programs;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Specs;
 

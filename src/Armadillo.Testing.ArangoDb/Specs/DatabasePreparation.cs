@@ -3,6 +3,7 @@ using Armadillo.Testing.ArangoDb.Authentication;
 using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Migrations;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Specs;

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Topologies;
 

@@ -5,6 +5,8 @@ using Armadillo.Testing.ArangoDb.Dumps;
 using Armadillo.Testing.ArangoDb.FailurePoints;
 using Armadillo.Testing.ArangoDb.Servers;
 using Armadillo.Testing.ArangoDb.Topologies;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.ArangoDb.Topologies;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.ArangoDb.Http;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.ArangoDb.Topologies;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Events;
+
 namespace Armadillo.Testing.ArangoDb.Topologies;
 
 /// <summary>Restarts the servers of a cluster one after the other, so that it keeps serving clients.</summary>

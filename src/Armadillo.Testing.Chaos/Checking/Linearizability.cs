@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Chaos.Checking;
 using Armadillo.Testing.Chaos.Histories;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Chaos;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Chaos.Checking;
 
 /// <summary>What one search may use.</summary>

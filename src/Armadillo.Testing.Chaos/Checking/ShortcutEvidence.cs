@@ -1,4 +1,5 @@
 using Armadillo.Testing.Chaos.Models;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Chaos.Checking;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Events;
+
 namespace Armadillo.Testing.Chaos.Nemeses;
 
 /// <summary>What one fault of a schedule has done to the servers so far, and how to undo it.</summary>

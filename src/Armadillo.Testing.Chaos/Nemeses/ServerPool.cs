@@ -1,4 +1,5 @@
 using Armadillo.Testing.Chaos.Calls;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Chaos.Nemeses;
 

@@ -5,6 +5,7 @@ using Armadillo.Testing.Chaos.Histories;
 using Armadillo.Testing.Chaos.Nemeses;
 using Armadillo.Testing.Chaos.Reports;
 using Armadillo.Testing.Chaos.Workloads;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.Chaos.Runs;
 

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Chaos.Checking;
 using Armadillo.Testing.Chaos.Histories;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Chaos.Runs;
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Chaos.Histories;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Chaos.Workloads;
 

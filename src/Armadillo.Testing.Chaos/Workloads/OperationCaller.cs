@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Chaos.Calls;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Chaos.Workloads;
 

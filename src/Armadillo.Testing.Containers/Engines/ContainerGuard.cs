@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Runtime.Versioning;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Containers.Engines;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Armadillo.Testing.Containers.Engines;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Docker.DotNet;
 using Docker.DotNet.Models;

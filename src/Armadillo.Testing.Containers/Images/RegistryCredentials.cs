@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Processes;
 using Docker.DotNet.Models;
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Containers.Launch;
 

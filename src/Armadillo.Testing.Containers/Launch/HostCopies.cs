@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Enumeration;
 using Armadillo.Testing.Containers.Engines;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Docker.DotNet.Models;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+
 namespace Armadillo.Testing.Containers.Launch;
 
 /// <summary>Translates between the signals of this machine and those of a container, which always has the numbers of Linux.</summary>

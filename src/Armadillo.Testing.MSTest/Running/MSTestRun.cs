@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.MSTest.Running;
 

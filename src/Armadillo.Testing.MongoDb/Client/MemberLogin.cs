@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using Armadillo.Testing.Kits;
 using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb.Protocol;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb.Protocol;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.Protocol;
 using MongoDB.Bson;
 

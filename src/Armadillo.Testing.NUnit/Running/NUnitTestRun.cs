@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using NUnit.Framework;
 using NUnit.Framework.Internal;
 

@@ -1,5 +1,7 @@
 using System.Reflection;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Npgsql;
 
@@ -106,7 +107,7 @@ internal sealed class PgBouncerBaseline(Topology topology, Instance instance, Pg
     {
         var events = Topology.Events.Events;
         var first = Interlocked.Exchange(ref _eventCount, events.Count);
-        return events.Skip(first).Any(happened => happened is not (TestStarted or TestEnded or Testing.Note));
+        return events.Skip(first).Any(happened => happened is not (TestStarted or TestEnded or Events.Note));
     }
 
     /// <summary>After a failed login to the server, a pool refuses its next client, however late, and only then tries again.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Replication;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Postgres.Programs;
 

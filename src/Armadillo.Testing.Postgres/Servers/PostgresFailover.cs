@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Replication;
 

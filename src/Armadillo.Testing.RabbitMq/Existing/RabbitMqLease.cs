@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Protocol;
 using Armadillo.Testing.Specs;
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Redis.Protocol;
 
 namespace Armadillo.Testing.Redis.Baselines;

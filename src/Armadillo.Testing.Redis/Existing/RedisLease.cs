@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Specs;
 

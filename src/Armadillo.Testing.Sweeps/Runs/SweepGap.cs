@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>What a sweep has left out.</summary>

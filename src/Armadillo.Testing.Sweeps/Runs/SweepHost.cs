@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Time;

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Armadillo.Testing.Instances;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Sweeps;
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 

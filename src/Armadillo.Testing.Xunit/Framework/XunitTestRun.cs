@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Armadillo.Testing.Kits;
 using Xunit.Abstractions;
 
 namespace Armadillo.Testing.Xunit.Framework;

@@ -1,5 +1,6 @@
 using System.Text;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Xunit.Sdk;
 using Xunit.v3;
 

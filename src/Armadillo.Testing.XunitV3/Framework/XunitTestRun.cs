@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Xunit;
 using Xunit.Sdk;
 using Xunit.v3;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Agency;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Agency;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Authentication;

@@ -3,6 +3,9 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Cleanup;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Tests.Fixtures;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Cleanup;

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Isolation;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Databases;

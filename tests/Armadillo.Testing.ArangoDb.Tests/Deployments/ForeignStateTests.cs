@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Isolation;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Deployments;
 

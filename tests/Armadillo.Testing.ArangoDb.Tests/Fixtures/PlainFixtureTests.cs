@@ -3,6 +3,7 @@ using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Tests.Migrations;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Standby;
 using Armadillo.Testing.Tests.Baselines;

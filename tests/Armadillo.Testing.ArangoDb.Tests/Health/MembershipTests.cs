@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Health;
 

@@ -1,5 +1,6 @@
 using Armadillo.Testing.ArangoDb.Isolation;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Migrations;
 

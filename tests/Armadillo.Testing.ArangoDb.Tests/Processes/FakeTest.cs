@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.ArangoDb.Tests.Processes;
 
 /// <summary>Takes the place of a test that a framework runs.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Processes;
 

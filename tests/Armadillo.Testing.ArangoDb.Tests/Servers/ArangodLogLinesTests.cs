@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Programs;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Servers;
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Programs;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Servers;
 

@@ -3,6 +3,7 @@ using Armadillo.Testing.ArangoDb.Isolation;
 using Armadillo.Testing.ArangoDb.Programs;
 using Armadillo.Testing.ArangoDb.Specs;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Tests.Baselines;
 

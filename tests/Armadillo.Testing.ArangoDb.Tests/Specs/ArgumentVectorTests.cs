@@ -3,6 +3,7 @@ using System.Net.NetworkInformation;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Programs;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Specs;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Specs;
 

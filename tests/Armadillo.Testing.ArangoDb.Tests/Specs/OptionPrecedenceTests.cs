@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Specs;
 

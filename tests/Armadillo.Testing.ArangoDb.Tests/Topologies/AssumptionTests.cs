@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Records;
 using Armadillo.Testing.ArangoDb.Tests.Baselines;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 

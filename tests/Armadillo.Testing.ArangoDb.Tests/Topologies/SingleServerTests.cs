@@ -2,6 +2,7 @@ using System.Net;
 using Armadillo.Testing.ArangoDb.Authentication;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 

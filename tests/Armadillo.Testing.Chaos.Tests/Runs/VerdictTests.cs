@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Tests.Baselines;
 using static Armadillo.Testing.Chaos.Tests.Runs.Nodes;
 

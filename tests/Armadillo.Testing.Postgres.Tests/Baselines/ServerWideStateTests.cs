@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;

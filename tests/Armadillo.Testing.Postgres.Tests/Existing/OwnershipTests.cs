@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Tests.Baselines;
 using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;

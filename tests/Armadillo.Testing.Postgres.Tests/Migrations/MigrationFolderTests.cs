@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MigrationFolders;
 using Armadillo.Testing.Postgres.Migrations;

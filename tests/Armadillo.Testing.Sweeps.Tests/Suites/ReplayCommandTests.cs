@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Sweeps.Suites;
 
 namespace Armadillo.Testing.Sweeps.Tests.Suites;

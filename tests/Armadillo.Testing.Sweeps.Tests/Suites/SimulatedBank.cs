@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Records;
 using Armadillo.Testing.Sweeps.Suites;

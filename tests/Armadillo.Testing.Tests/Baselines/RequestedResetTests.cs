@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+
 namespace Armadillo.Testing.Tests.Baselines;
 
 /// <summary>Fixtures that code starts and resets itself.</summary>

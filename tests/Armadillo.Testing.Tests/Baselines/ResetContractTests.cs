@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Tests.Baselines;
 

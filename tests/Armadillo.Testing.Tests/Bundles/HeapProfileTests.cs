@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Tests.Isolation;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Compression;
 using Armadillo.Testing.Bundles;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Native;
 using Microsoft.Extensions.DependencyInjection;
 using PuppeteerSharp;

@@ -1,3 +1,6 @@
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Tests.Debugging;
 
 /// <summary>Uses timeouts that are too short for a start, and far too short for debugging.</summary>

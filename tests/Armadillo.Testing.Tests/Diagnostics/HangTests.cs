@@ -1,4 +1,7 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Stacks;
 using Armadillo.Testing.Tests.Isolation;
 using Armadillo.Testing.Tests.Processes;

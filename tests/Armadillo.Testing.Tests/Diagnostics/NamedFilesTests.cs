@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.ContinuousIntegration;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Isolation;
 using Microsoft.Extensions.DependencyInjection;
 using static Armadillo.Testing.Tests.Shells;

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.Tests.Events;

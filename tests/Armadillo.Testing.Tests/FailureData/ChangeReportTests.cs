@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Armadillo.Testing.FailureData;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Records;
 using Armadillo.Testing.Secrets;
 

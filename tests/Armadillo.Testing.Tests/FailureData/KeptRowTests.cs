@@ -1,4 +1,5 @@
 using Armadillo.Testing.FailureData;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Records;
 using Armadillo.Testing.Tests.Time;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 using Armadillo.Testing.Tests.Processes;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Isolation;
 using static Armadillo.Testing.Tests.Shells;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Tests.Time;
 using static Armadillo.Testing.Tests.Shells;
 

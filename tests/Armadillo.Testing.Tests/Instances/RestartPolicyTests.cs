@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Tests.Processes;
 using static Armadillo.Testing.Tests.Shells;
 

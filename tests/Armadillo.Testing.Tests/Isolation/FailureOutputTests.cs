@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Programs;
 using Microsoft.Extensions.DependencyInjection;
 using static Armadillo.Testing.Tests.Shells;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.IO.Compression;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Bundles;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;

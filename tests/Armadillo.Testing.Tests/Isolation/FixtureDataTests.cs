@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 using static Armadillo.Testing.Tests.Shells;
 

@@ -1,4 +1,6 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Tests.Isolation;

@@ -1,4 +1,6 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Programs;
 using Microsoft.Extensions.DependencyInjection;
 using static Armadillo.Testing.Tests.Shells;

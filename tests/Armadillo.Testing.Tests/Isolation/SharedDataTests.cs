@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Misbehaver;
 
 namespace Armadillo.Testing.Tests.Isolation;

@@ -1,5 +1,8 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Misbehaver;
 using static Armadillo.Testing.Tests.Shells;
 

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Bundles;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Standby;
 using Armadillo.Testing.Tests.Isolation;

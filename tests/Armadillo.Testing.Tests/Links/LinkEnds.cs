@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Tests.Processes;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Tests.Processes;
 

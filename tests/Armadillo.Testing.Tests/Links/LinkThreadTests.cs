@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Tests.Processes;
 using static Armadillo.Testing.Tests.Links.LinkEnds;

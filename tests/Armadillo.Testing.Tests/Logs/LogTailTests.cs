@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Misbehaver;
 using Armadillo.Testing.Tests.Time;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Plans;
 
 namespace Armadillo.Testing.Tests.Plans;

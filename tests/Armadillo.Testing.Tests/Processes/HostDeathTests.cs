@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Native;
 using Xunit.Abstractions;
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Tests.Processes;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Misbehaver;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;

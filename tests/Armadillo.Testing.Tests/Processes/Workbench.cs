@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Readiness;
 using Armadillo.Testing.Tests.Time;
 

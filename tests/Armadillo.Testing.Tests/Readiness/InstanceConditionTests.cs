@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Tests.Processes;
 using Armadillo.Testing.Tests.Time;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Tests.Isolation;
 using Armadillo.Testing.Tests.Processes;
 using static Armadillo.Testing.Tests.Shells;

@@ -1,3 +1,6 @@
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Tests.Specs;
 
 /// <summary>Servers that name each other and themselves.</summary>

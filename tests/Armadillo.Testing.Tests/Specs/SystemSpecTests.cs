@@ -1,3 +1,5 @@
+using Armadillo.Testing.Events;
+
 namespace Armadillo.Testing.Tests.Specs;
 
 public sealed class SystemSpecTests : IAsyncLifetime

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing.Tests.Specs;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Stacks;
 using Armadillo.Testing.Tests.Processes;
 

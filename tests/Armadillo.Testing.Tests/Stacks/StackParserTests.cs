@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Stacks;
 
 namespace Armadillo.Testing.Tests.Stacks;

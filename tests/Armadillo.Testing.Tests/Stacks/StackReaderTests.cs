@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Stacks;
 using Armadillo.Testing.Tests.Processes;
 using Armadillo.Testing.Tests.Programs;

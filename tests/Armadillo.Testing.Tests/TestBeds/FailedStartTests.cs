@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 
 namespace Armadillo.Testing.Tests.TestBeds;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Isolation;
 using Armadillo.Testing.Tests.Time;
 using Microsoft.Extensions.DependencyInjection;

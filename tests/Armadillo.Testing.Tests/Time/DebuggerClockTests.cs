@@ -1,4 +1,5 @@
 using Armadillo.Testing.Idle;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Tests.Time;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Topologies;

@@ -1,4 +1,6 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Isolation;
 using Armadillo.Testing.Tests.Processes;
 using Armadillo.Testing.Tests.Time;

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Isolation;
 using Microsoft.Extensions.DependencyInjection;
 using static Armadillo.Testing.Tests.Shells;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Tests.Time;
 using static Armadillo.Testing.Tests.Shells;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing;
+using Armadillo.Testing.Events;
 using Microsoft.Extensions.DependencyInjection;
 
 // A test host that HostDeathTests kills before it can stop its containers. Arguments: a directory, the name of the topology, the image, the number of containers.

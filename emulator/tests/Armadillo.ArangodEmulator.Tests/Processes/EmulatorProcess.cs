@@ -1,6 +1,7 @@
 using System.Collections;
 using Armadillo.ArangodEmulator.Storage;
 using Armadillo.Testing;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Processes;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Records;
 using Armadillo.Testing.Sweeps.Verdicts;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Runs;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.Time;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 

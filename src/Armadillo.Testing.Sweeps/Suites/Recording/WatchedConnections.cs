@@ -1,5 +1,6 @@
 using Armadillo.Testing.CallSites;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
 

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Sweeps.Suites;

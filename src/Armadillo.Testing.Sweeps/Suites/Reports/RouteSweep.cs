@@ -1,5 +1,6 @@
 using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Suites;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing;
 

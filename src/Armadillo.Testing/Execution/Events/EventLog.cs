@@ -4,10 +4,9 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Armadillo.Testing.Callbacks;
-using Armadillo.Testing.Events;
 using Armadillo.Testing.Secrets;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Events;
 
 /// <summary>
 /// All events of a topology. Progress output, telemetry and reports read from it.

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Events;
 
 /// <summary>An event of a topology. The event log adds time and sequence.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]

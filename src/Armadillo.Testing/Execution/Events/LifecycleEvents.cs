@@ -1,7 +1,8 @@
 using System.ComponentModel;
 using System.Globalization;
+using Armadillo.Testing.Diagnostics;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Events;
 
 /// <summary>The state of the topology changed.</summary>
 /// <param name="From">The name of the previous state.</param>

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Events;
 
 /// <summary>A link fault has affected its first connection.</summary>
 /// <param name="Fault">The kind of fault and its instances.</param>

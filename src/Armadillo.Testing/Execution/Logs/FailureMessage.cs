@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>A message that a process wrote about its failure: a failed assertion, an unhandled exception or a fatal log line.</summary>
 /// <param name="Kind">The kind of message, for example <c>assertion</c>.</param>

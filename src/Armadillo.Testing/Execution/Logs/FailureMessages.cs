@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.Logs;
 

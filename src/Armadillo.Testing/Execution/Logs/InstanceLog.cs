@@ -3,7 +3,7 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Secrets;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>
 /// The output of an instance. The process writes directly to files, so nothing is lost and no reader slows it down. The last lines are also

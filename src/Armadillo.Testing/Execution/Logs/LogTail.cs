@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.Logs;
 

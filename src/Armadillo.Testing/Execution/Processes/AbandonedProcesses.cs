@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.Versioning;
 using System.Text;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Processes;

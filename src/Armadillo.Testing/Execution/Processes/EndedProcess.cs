@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+
 namespace Armadillo.Testing.Processes;
 
 /// <summary>A program that ended before this test host could launch it.</summary>

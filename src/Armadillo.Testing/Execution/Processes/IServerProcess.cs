@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing;

@@ -2,7 +2,7 @@ using System.Globalization;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>How a process ended. At most one of <see cref="ExitCode"/> and <see cref="Signal"/> is set; neither when the exit code
 /// is unknown, for example because only the parent of the process gets it.</summary>

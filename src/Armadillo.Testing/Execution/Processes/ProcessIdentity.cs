@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>Identifies a process by PID and start time, because the kernel reuses PIDs.</summary>
 /// <param name="Pid">The process ID.</param>

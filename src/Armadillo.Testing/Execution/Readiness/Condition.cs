@@ -2,7 +2,9 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Identity;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Readiness;
 
 namespace Armadillo.Testing;

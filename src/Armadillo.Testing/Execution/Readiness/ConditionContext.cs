@@ -1,7 +1,8 @@
 using System.ComponentModel;
 using System.Net.Sockets;
+using Armadillo.Testing.Diagnostics;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>Everything that a condition can examine.</summary>
 public sealed class ConditionContext

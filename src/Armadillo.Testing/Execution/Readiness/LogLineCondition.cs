@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Readiness;
 

@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>The result of one check of a condition.</summary>
 /// <param name="Condition">A description of the condition.</param>

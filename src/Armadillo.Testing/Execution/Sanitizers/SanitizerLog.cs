@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Sanitizers;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Stacks;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>An error that a sanitizer or valgrind found in a server.</summary>
 public sealed record SanitizerReport

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Stacks;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.Stacks;
 

@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>The stacks of the threads of a running instance.</summary>
 /// <param name="Instance">The name of the instance.</param>

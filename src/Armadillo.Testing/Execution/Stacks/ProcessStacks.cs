@@ -1,7 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Stacks;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>One call in a stack.</summary>
 /// <param name="Function">The name of the function, <c>??</c> when the executable has no symbol for it.</param>

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.Stacks;
 

@@ -1,4 +1,6 @@
 using System.Globalization;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Stacks;

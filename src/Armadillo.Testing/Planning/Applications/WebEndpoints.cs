@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.Configuration;
 
 namespace Armadillo.Testing.Applications;

@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.CallbackServers;
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Armadillo.Testing.CallbackServers;
 using Armadillo.Testing.Identity;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Plans;

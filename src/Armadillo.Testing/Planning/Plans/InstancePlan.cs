@@ -6,7 +6,7 @@ using Armadillo.Testing.Plans;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Specs;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>Everything decided for an instance before its launch: ports, directories, executable, command line, environment.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Plans;
 

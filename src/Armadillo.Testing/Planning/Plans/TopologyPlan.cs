@@ -4,7 +4,7 @@ using System.Text;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Secrets;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>
 /// A topology whose ports are leased, directories created and command lines built, but whose processes have not started. Dispose the plan

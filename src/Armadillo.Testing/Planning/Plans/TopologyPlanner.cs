@@ -1,5 +1,6 @@
 using System.Collections;
 using Armadillo.Testing.CallbackServers;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Processes;

@@ -1,6 +1,6 @@
 using Armadillo.Testing.Identity;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>A command that shows the state of a running instance, for example <c>new("redis-cli", "-p", "{port}", "info")</c>.</summary>
 /// <param name="Program">The path of the executable, or its name on PATH. For a container: in its image.</param>

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>A condition about several instances that must be met before others are launched, for example: the agents agree on a leader.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

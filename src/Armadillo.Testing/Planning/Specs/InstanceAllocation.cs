@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>The ports and directories of an instance, from which command lines are built.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

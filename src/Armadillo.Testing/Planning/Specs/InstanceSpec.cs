@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Specs;
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing;

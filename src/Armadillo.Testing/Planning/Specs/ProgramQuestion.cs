@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Armadillo.Testing.Identity;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>A command that ends at once, such as <c>--version</c>. Kits use it to learn what an executable supports.</summary>
 /// <param name="Program">A path, or a name that is on PATH. For an instance in a container: in its image.</param>

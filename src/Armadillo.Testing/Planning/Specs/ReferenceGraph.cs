@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Specs;
 
 /// <summary>Derives the start order and the peers of instances from their references to each other.</summary>

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>Creates data or settings in a topology that is ready. A failure fails the start.</summary>
 /// <param name="Name">The name of the step in messages.</param>

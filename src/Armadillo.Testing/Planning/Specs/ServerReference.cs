@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Specs;
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using Armadillo.Testing.Identity;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.Workspaces;
 

@@ -1,5 +1,7 @@
 using System.ComponentModel;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Identity;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Specs;
 
 /// <summary>Combines topologies into one. What a spec does with "all instances" still means those of its own topology.</summary>

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>HTTP clients for servers on this machine.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

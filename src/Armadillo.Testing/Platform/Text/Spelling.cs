@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>Finds what a misspelled name was meant to be.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

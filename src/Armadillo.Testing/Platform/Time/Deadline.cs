@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Armadillo.Testing.Time;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>
 /// A monotonic point in time that every wait inside an operation is clamped to. Changing the wall clock does not move it, and

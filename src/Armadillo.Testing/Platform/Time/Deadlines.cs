@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Time;
 
 /// <summary>Computes until when the steps of one topology may take.</summary>

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Workspaces;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>The directory of one topology. It is owned by the process that holds the lock on its owner file.</summary>
 /// <remarks>

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Topologies;
 

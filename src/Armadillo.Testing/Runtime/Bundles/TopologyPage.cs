@@ -6,7 +6,7 @@ using System.Text.Json;
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Network;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>
 /// A local web page for a running topology, with states, live logs, a timeline, and buttons that control the servers. Requests need the

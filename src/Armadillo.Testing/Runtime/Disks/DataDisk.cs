@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Runtime.Versioning;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Workspaces;
 

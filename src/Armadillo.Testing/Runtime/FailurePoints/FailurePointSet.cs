@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Armadillo.FailurePoints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.FailurePoints;

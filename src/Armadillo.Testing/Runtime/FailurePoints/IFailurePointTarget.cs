@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>The process that a set of failure points belongs to.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Armadillo.FailurePoints;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.FailurePoints;
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Time;
 

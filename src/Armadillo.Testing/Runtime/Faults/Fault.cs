@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Faults;
 using Armadillo.Testing.Kits;
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Instances;
 
 namespace Armadillo.Testing.Faults;

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Disks;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Faults;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.Faults;

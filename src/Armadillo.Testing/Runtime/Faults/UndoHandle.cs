@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.Kits;
 

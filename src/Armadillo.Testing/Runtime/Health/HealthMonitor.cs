@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Instances;
 
 namespace Armadillo.Testing.Health;

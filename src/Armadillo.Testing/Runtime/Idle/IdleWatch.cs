@@ -1,5 +1,6 @@
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Idle;

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Stacks;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Armadillo.Testing.Events;
 
 namespace Armadillo.Testing.Instances;
 

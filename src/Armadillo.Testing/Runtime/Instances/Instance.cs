@@ -1,8 +1,10 @@
 using System.ComponentModel;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Instances;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Readiness;
 using Armadillo.Testing.Recordings;

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Readiness;
 using Polly;

@@ -1,5 +1,6 @@
 using Armadillo.FailurePoints;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Protocols;

@@ -1,3 +1,7 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Instances;
 
 /// <summary>Does what a test does to one server: stop, restart, kill, suspend, signal. Each is recorded before it is done.</summary>

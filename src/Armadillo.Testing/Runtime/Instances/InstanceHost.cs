@@ -1,4 +1,6 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Disks;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Plans;

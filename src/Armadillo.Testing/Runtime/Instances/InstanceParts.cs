@@ -1,5 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Sanitizers;
 

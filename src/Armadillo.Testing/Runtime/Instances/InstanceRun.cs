@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;

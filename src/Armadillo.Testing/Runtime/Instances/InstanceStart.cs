@@ -1,4 +1,7 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Readiness;
 using Armadillo.Testing.Stacks;

@@ -1,4 +1,6 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Time;
 

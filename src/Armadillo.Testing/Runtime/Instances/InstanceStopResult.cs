@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>The result of the stop of one instance.</summary>
 /// <param name="Name">The instance.</param>

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Instances;
 
 /// <summary>Holds back the cancellation of one HTTP request while its timeout has passed only because of a breakpoint.</summary>

@@ -1,4 +1,7 @@
 using System.Collections.Immutable;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Instances;
 

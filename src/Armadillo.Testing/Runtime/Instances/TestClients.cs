@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Instances;
 

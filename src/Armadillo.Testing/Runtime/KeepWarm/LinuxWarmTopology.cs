@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Identity;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Specs;

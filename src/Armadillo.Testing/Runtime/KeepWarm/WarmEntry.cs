@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Workspaces;

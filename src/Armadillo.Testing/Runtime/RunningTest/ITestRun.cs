@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing;
 

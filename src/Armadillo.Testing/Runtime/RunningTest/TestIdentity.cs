@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>Identifies a test.</summary>
 /// <param name="Id">Unique in the test run, also among the rows of a theory.</param>

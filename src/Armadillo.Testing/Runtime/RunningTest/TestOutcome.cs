@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>How the body of a test ended.</summary>
 public enum TestOutcome

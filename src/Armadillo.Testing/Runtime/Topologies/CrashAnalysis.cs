@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;

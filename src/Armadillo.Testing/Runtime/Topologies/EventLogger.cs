@@ -1,4 +1,5 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Events;
 using Microsoft.Extensions.Logging;
 
 namespace Armadillo.Testing.Topologies;

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Stacks;

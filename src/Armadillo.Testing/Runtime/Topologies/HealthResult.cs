@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>The result of a health check of one server.</summary>
 /// <param name="Instance">The name of the server.</param>

@@ -1,4 +1,6 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Network;
 
 namespace Armadillo.Testing.Topologies;

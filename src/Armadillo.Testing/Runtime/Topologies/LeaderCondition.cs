@@ -1,3 +1,6 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Topologies;
 
 /// <summary>Asks instances whether they lead, each by its <see cref="InstanceSpec.Leader"/>. For one wait.</summary>

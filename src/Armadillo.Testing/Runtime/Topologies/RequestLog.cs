@@ -4,6 +4,7 @@ using System.Net;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Topologies;
 

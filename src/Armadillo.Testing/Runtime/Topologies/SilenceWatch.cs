@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Topologies;

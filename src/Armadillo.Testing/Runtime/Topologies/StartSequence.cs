@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Instances;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Specs;
 

@@ -1,5 +1,8 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Instances;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Sanitizers;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.Time;

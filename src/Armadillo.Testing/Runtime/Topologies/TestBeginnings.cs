@@ -1,3 +1,6 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
+
 namespace Armadillo.Testing.Topologies;
 
 /// <summary>Remembers where the tests of a topology begin in its records. Safe for use from several threads.</summary>

@@ -1,6 +1,9 @@
 using System.ComponentModel;
 using System.Globalization;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Recordings;
 using Armadillo.Testing.Recordings.Results;
 using Armadillo.Testing.Specs;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Configuration;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Topologies;

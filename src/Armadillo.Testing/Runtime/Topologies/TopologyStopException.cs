@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+
 namespace Armadillo.Testing;
 
 /// <summary>

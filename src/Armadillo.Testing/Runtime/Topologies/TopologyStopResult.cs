@@ -1,6 +1,6 @@
 using Armadillo.Testing.Secrets;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>The result of the stop of a topology, with every instance.</summary>
 /// <param name="Instances">In the order in which they ended.</param>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Readiness;
 

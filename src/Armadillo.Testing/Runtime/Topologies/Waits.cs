@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Readiness;
 using Armadillo.Testing.Time;

@@ -2,6 +2,7 @@ using System.Globalization;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 

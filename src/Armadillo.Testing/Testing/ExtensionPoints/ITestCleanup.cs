@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>
 /// What a kit does to its servers after a test. Before that, this library heals links and resumes suspended instances; it starts

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.FailureData;

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Runs;

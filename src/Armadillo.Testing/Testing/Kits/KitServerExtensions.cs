@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.FailurePoints;
 
 namespace Armadillo.Testing.Kits;

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>
 /// A requirement of a test. If it is not met, the test is skipped with the reason. Put subclasses on a test method,

@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>The topologies and services that a requirement can examine.</summary>
 /// <param name="Topologies">The running topologies of the test; empty when it has none.</param>

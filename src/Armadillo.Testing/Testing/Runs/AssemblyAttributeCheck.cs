@@ -1,4 +1,5 @@
 using System.Reflection;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Runs;
 

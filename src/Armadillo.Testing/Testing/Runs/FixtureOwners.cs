@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;

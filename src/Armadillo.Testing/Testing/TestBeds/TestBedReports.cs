@@ -3,6 +3,8 @@ using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.ContinuousIntegration;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.TestBeds;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.TestBeds;
 

@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>The exception that is thrown when alerts were raised during a test and the option <c>Tests:FailOnAlerts</c> is set.</summary>
 public sealed class AlertException : Exception

@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>The exception that is thrown when a server has more open file descriptors after a test than the options allow.</summary>
 public sealed class DescriptorLeakException : Exception

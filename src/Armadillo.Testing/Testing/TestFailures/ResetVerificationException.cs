@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>
 /// The exception that is thrown when a server differs from its baseline after the reset. It requires <see cref="TestOptions.VerifyReset"/>.

@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>
 /// The exception that is thrown when a server's resource usage grows more during a test or a class than the options allow.

@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>The exception that is thrown when a topology cannot be cleaned up after a test. Later tests do not get this topology.</summary>
 public sealed class TestCleanupException : Exception

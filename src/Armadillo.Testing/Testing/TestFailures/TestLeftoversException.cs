@@ -1,4 +1,4 @@
-namespace Armadillo.Testing;
+namespace Armadillo.Testing.Diagnostics;
 
 /// <summary>
 /// The exception that is thrown when a test leaves objects behind on the servers. The test fails even if its body passed.

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
 

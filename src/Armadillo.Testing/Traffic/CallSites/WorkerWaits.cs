@@ -1,4 +1,5 @@
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.CallSites;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Protocols;
 

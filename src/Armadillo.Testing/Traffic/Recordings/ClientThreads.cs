@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Runtime.Versioning;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Recordings;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.Recordings;

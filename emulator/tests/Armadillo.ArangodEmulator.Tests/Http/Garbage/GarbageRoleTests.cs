@@ -1,6 +1,7 @@
 using System.Text;
 using Armadillo.ArangodEmulator.Tests.Agency;
 using Armadillo.ArangodEmulator.Tests.Processes;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.ArangodEmulator.Tests.Http.Garbage;
 

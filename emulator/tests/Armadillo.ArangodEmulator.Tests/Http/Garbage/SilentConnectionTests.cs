@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Armadillo.ArangodEmulator.Tests.Processes;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.ArangodEmulator.Tests.Http.Garbage;
 

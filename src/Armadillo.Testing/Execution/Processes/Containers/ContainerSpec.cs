@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.Identity;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing;
 

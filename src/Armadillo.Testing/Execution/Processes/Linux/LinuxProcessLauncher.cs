@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Runtime.Versioning;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes.Guarding;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes.Guarding;
 

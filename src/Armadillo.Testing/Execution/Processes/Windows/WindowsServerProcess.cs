@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Time;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 

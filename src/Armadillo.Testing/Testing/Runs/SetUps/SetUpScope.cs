@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Runs;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime.SetUps;

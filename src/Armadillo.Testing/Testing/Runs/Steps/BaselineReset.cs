@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Hints;
 using Armadillo.Testing.TestBeds;
 

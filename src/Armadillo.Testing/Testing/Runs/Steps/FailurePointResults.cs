@@ -1,4 +1,5 @@
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Runs;
 

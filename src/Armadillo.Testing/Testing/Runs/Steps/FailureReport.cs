@@ -1,5 +1,6 @@
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.Runs;

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Bundles;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Readiness;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.Stacks;

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Faults;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.ForeignServers;
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Runs;

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Events;
+
 namespace Armadillo.Testing.Runs;
 
 /// <summary>A test as its steps on one topology see it: its name, its cancellation and its output.</summary>

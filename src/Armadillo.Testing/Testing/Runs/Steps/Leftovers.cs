@@ -1,3 +1,5 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 

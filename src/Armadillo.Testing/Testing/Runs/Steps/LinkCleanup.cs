@@ -1,3 +1,4 @@
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Faults;
 
 namespace Armadillo.Testing.Runs;

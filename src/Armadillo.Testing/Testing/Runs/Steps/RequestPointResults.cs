@@ -1,5 +1,6 @@
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Runs;
 

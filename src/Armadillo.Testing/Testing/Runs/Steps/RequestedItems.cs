@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,5 +1,8 @@
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.Faults;
 using Armadillo.Testing.Identity;
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Runs;

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Fails a test if the data of its own set-ups is missing, or if the servers hold that of another class.</summary>

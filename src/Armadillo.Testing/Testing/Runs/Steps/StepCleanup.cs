@@ -1,3 +1,4 @@
+using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,4 +1,6 @@
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Runs;
 

@@ -1,5 +1,7 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Reflection;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Events;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Hints;
 using Armadillo.Testing.Hosts;

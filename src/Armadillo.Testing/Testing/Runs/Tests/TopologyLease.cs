@@ -1,5 +1,8 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 

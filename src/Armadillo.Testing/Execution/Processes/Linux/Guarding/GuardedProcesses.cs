@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.Versioning;
+using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.Processes.Guarding;
 

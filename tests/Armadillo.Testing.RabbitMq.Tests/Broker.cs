@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using System.Text;
-using Armadillo.Testing.Kits;
 using RabbitMQ.Client;
 
 namespace Armadillo.Testing.RabbitMq.Tests;

@@ -13,7 +13,7 @@ public sealed class NextTestTests
     {
         await using var tests = new TestSeries<Cluster>(() => new());
         var fixture = tests.Fixture;
-        var sharing = typeof(Tuple<Cluster, TestDatabase>);
+        var sharing = typeof(Tuple<TestDatabase>);
 
         await tests.RunAsync(ChangeAsync, [fixture], sharing);
 

@@ -6,7 +6,9 @@ namespace Armadillo.Testing.Scenarios;
 /// <summary>A server on which a test can leave items behind.</summary>
 public abstract class RouteServer(string name) : ServerFixture("sleep", "1000")
 {
-    protected override ServerSpec Configure(ServerSpec spec) => spec with { Name = name };
+    /// <summary>A kit finds its servers by the source of their topology, which a plain server leaves unset.</summary>
+    protected override ServerSpec Configure(ServerSpec spec) =>
+        spec with { Name = name, Adjust = topology => topology with { Source = spec } };
 
     protected override void ConfigureServices(IServiceCollection services)
     {

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Containers.Engines;
@@ -148,11 +147,8 @@ internal static class EngineLocator
     {
         try
         {
-            return JsonNode.Parse(TextFile.ReadLeniently(file)) ?? new JsonObject();
-        }
-        catch (InvalidDataException e)
-        {
-            throw new ProcessLaunchException(e.Message, e);
+            // The docker command also replaces invalid bytes in its files.
+            return JsonNode.Parse(File.ReadAllText(file)) ?? new JsonObject();
         }
         catch (System.Text.Json.JsonException e)
         {

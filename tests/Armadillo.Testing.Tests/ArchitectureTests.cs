@@ -17,8 +17,8 @@ public sealed partial class ArchitectureTests
     private static readonly Lazy<Dictionary<string, Dictionary<string, string>>> _coreUses = new(FindCoreUses);
 
     [Theory]
-    [InlineData("Sweeps Migrations Containers Chaos Testcontainers", "")]
-    [InlineData("Xunit XunitV3 XunitV3.Xunit4 NUnit MSTest TUnit AspNetCore", "Sweeps")]
+    [InlineData("Sweeps Migrations Containers Chaos", "")]
+    [InlineData("Xunit XunitV3 XunitV3.Xunit4 NUnit MSTest TUnit AspNetCore Testcontainers", "Sweeps")]
     [InlineData("ArangoDb MongoDb RabbitMq Redis", "Sweeps Containers")]
     [InlineData("Postgres MariaDb", "Sweeps Migrations Containers")]
     public void A_package_references_only_the_core_and_the_listed_ones(string packages, string references)

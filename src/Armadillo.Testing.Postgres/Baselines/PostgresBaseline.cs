@@ -1,5 +1,4 @@
 using System.Globalization;
-using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;

@@ -1,4 +1,3 @@
-using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Replication;

@@ -1,5 +1,3 @@
-using Armadillo.Testing.Diagnostics;
-
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>What a sweep has left out.</summary>

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Globalization;
-using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.Events;
 

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Callbacks;
-using Armadillo.Testing.Events;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 

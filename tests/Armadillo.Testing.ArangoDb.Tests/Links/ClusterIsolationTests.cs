@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Links;
 
@@ -40,8 +41,8 @@ public sealed class ClusterIsolationTests : IAsyncLifetime
     {
         using var plan = await _lab.PlanAsync(Lab.Cluster with { Agents = 1, AllowLinkFaults = true });
         var (agent, dbServer, coordinator) = (plan.Instances[0], plan.Instances[1], plan.Instances[^1]);
-        string Direct(Armadillo.Kits.InstancePlan instance) => $"tcp://127.0.0.1:{instance.Allocation.Port}";
-        string Linked(Armadillo.Kits.InstancePlan instance) => $"tcp://127.0.0.1:{instance.Allocation.PeerPort}";
+        string Direct(InstancePlan instance) => $"tcp://127.0.0.1:{instance.Allocation.Port}";
+        string Linked(InstancePlan instance) => $"tcp://127.0.0.1:{instance.Allocation.PeerPort}";
 
         Assert.Equal(8, plan.Instances.SelectMany(i => new[] { i.Allocation.Port, i.Allocation.PeerPort }).Distinct().Count());
         Assert.All(plan.Instances, instance => Assert.Contains($"--server.endpoint={Direct(instance)}", instance.Arguments));

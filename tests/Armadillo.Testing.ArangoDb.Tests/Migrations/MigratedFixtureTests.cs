@@ -93,6 +93,10 @@ public sealed class MigratedFixtureTests
     }
 
     [Fact]
+    public void A_cluster_without_migrations_is_not_shared_because_its_agency_is_not_reset() =>
+        Assert.False(((ITopologySpec)new ClusterSpec()).SharesServersByDefault);
+
+    [Fact]
     public async Task A_fixture_without_migrations_is_shared_and_reset_in_the_same_way()
     {
         await using var tests = new TestSeries<Empty>(() => new());

@@ -16,6 +16,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     private static readonly string[] _packagesOfTemplate =
     [
         "Armadillo.Testing", "Armadillo.ArangodEmulator", NewProjects.Containers,
+        "Armadillo.Testing.Sweeps", "Armadillo.Testing.Migrations",
         "Armadillo.Testing.ArangoDb", "Armadillo.Testing.Postgres", "Armadillo.Testing.Redis",
     ];
 

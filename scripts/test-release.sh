@@ -56,7 +56,7 @@ use_packages() {
 # The steps of CHANGELOG.md that the examples and samples need.
 apply_upgrade_steps() {
   local file
-  cp "$checkout/global.json" .
+  cp "$checkout/global.json" "$checkout/Directory.Packages.props" .
   grep -rlF net10.0 . | xargs sed -i 's/net10[.]0/net11.0/g'
   for file in $(grep -rlE '\bMigration[.]From' --include='*.cs' tests); do
     sed -i -E 's/\bMigration[.]From/SqlMigration.From/g' "$file"
@@ -67,15 +67,15 @@ apply_upgrade_steps() {
     echo "Passed the connection string of Redis in $file."
   done
   add_using Events 'EventLog|ConditionObserved|InstanceStateChanged'
-  add_using Diagnostics TopologyPage
+  add_using Diagnostics 'TopologyPage|ProcessIdentity'
+  add_using Kits LoopbackHttp
 }
 
-# Imports a namespace in each sample that names one of the types that have moved there.
+# Imports a namespace in each file that names one of the types that have moved there.
 add_using() {
   local file
-  for file in $(grep -rlwE "$2" --include='*.cs' samples); do
+  for file in $(grep -rlwE "$2" --include='*.cs' samples tests | xargs grep -LF "using Armadillo.Testing.$1;"); do
     sed -i "1i using Armadillo.Testing.$1;" "$file"
-    echo "Imported Armadillo.Testing.$1 in $file."
   done
 }
 

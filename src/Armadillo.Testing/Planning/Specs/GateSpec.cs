@@ -2,7 +2,9 @@ using System.ComponentModel;
 
 namespace Armadillo.Testing.Kits;
 
-/// <summary>A condition about several instances that must be met before others are launched, for example: the agents agree on a leader.</summary>
+/// <summary>
+/// A condition about several instances that must be met before others are launched, for example: the agents agree on a leader.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GateSpec
 {
@@ -18,6 +20,8 @@ public sealed record GateSpec
     /// <summary>Steps that run once when the condition is met, before the gate opens. Default: none.</summary>
     public IReadOnlyList<SeedStep> Seeds { get; init; } = [];
 
-    /// <summary>Names of instances that are complete only when the gate is open: whoever refers to one of them waits for the gate, too.</summary>
+    /// <summary>
+    /// Names of instances that are complete only when the gate is open: whoever refers to one of them waits for the gate, too.
+    /// </summary>
     internal IReadOnlyList<string> Completes { get; init; } = [];
 }

@@ -53,7 +53,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     public Declarations Declarations { get; } = new();
 
     /// <summary>The fewest pooled connections that were in use before a recording, such as one that listens. Null at first.</summary>
-    public long? LastingPoolUsage { get; set; }
+    public LastingPoolUsage? LastingPoolUsage { get; set; }
 
     /// <summary>Null until it listens.</summary>
     public LinkLoop? Loop => _loop;
@@ -442,4 +442,14 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
         connection.SetCaller(caller);
     }
+}
+
+/// <summary>Numbers of connections in use. They are kept apart, because a named pool may be that of a parallel test.</summary>
+/// <param name="Recorded">In the pools for the recorded servers.</param>
+/// <param name="Named">In the pools whose name does not show their server.</param>
+internal readonly record struct LastingPoolUsage(long Recorded, long Named)
+{
+    public bool Exceeds(LastingPoolUsage other) => Recorded > other.Recorded || Named > other.Named;
+
+    public LastingPoolUsage Min(LastingPoolUsage other) => new(Math.Min(Recorded, other.Recorded), Math.Min(Named, other.Named));
 }

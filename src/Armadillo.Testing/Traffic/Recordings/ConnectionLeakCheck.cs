@@ -59,10 +59,11 @@ internal sealed class ConnectionLeakCheck : IDisposable
     public async Task WaitForWorkersAsync()
     {
         var lasting = _links.LastingPoolUsage;
-        await WorkerWaits.WhileAsync(() => _links.Invoke(Sample) > (lasting ?? 0) || _earlierWork?.Count > 0).ConfigureAwait(false);
-        if (_initial?.Total is { } count && (lasting is null || count < lasting))
+        await WorkerWaits.WhileAsync(() => _links.Invoke(Sample).Exceeds(lasting ?? default) || _earlierWork?.Count > 0)
+            .ConfigureAwait(false);
+        if (_initial?.Totals is { } least)
         {
-            _links.LastingPoolUsage = count;
+            _links.LastingPoolUsage = least.Min(_links.LastingPoolUsage ?? least);
         }
     }
 
@@ -90,12 +91,12 @@ internal sealed class ConnectionLeakCheck : IDisposable
     }
 
     /// <returns>The fewest connections that were in use so far.</returns>
-    private long Sample()
+    private LastingPoolUsage Sample()
     {
         var work = ListPooled().Where(open => GetWork(open) is not null).Select(open => KeyValuePair.Create(open, GetWork(open)!));
         _earlierWork = (_earlierWork?.Intersect(work) ?? work).ToDictionary();
         _initial = _pools.Read()?.Min(_initial) ?? _initial;
-        return _initial?.Total ?? 0;
+        return _initial?.Totals ?? default;
     }
 
     private ConnectionLeaks Decide(List<ConnectionTap> open)

@@ -3,6 +3,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Recordings;
@@ -12,7 +13,7 @@ namespace Armadillo.Testing.Recordings;
 /// <param name="Named">In each pool whose name does not show whether its connections are recorded.</param>
 internal sealed record PoolUsage(long Recorded, Dictionary<string, long> Named)
 {
-    public long Total => Recorded + Named.Values.Sum();
+    public LastingPoolUsage Totals => new(Recorded, Named.Values.Sum());
 
     public PoolUsage Min(PoolUsage? other) => other is null ? this : new(
         Math.Min(Recorded, other.Recorded),

@@ -42,7 +42,11 @@ public sealed class Library() : PostgresFixture(SqlMigration.FromCode("model", a
 {
     await using var context = new LibraryContext(new DbContextOptionsBuilder<LibraryContext>().UseNpgsql(connectionString).Options);
     await context.Database.EnsureCreatedAsync(cancellationToken);
-}));
+}))
+{
+    /// <summary>The first use of Entity Framework takes seconds of CPU time, which a busy machine spreads over much longer.</summary>
+    protected override PostgresSpec Configure(PostgresSpec spec) => spec with { StartTimeout = TimeSpan.FromMinutes(5) };
+}
 
 public sealed class LibraryContext(DbContextOptions<LibraryContext> options) : DbContext(options)
 {

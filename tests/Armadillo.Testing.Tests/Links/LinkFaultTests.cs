@@ -123,6 +123,10 @@ public sealed class LinkFaultTests : IAsyncLifetime
         await using var topology = await StartAsync("");
         await using var fault = await topology.Faults.IsolateAsync(topology["server"]);
 
+        // A fault that has held nothing back would fail the test.
+        var laterQuestion = GetLastNumber(topology["caller"], "asked") + 10;
+        await WaitForLineAsync(topology, topology["caller"], string.Create(CultureInfo.InvariantCulture, $"asked {laterQuestion}"));
+
         var wait = await Assert.ThrowsAsync<WaitTimeoutException>(() =>
             topology.WaitAsync(Condition.When("something", (_, _) => ValueTask.FromResult((false, "nothing"))), TimeSpan.FromMilliseconds(100)));
         Assert.Matches(@"faults of links:\s+isolation of server for \d+\.\d s", wait.Message);

@@ -93,8 +93,12 @@ public sealed class MigratedFixtureTests
     }
 
     [Fact]
-    public void A_cluster_without_migrations_is_not_shared_because_its_agency_is_not_reset() =>
-        Assert.False(((ITopologySpec)new ClusterSpec()).SharesServersByDefault);
+    public void A_cluster_is_not_shared_with_or_without_migrations_because_its_agency_is_not_reset()
+    {
+        ITopologySpec[] specs = [new ClusterSpec(), new ClusterSpec { Migrations = [ArangoMigration.FromDirectory("data")] }];
+
+        Assert.All(specs, spec => Assert.False(spec.SharesServersByDefault));
+    }
 
     [Fact]
     public async Task A_fixture_without_migrations_is_shared_and_reset_in_the_same_way()

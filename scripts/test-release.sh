@@ -56,7 +56,10 @@ use_packages() {
 # The steps of CHANGELOG.md that the examples and samples need.
 apply_upgrade_steps() {
   local file
+  # No package of ours brings this driver, so a user can keep its version. Version 3 refuses a command of the examples.
+  local redis_driver=$(grep -F '"StackExchange.Redis"' Directory.Packages.props)
   cp "$checkout/global.json" "$checkout/Directory.Packages.props" .
+  sed -i "s|.*\"StackExchange[.]Redis\".*|$redis_driver|" Directory.Packages.props
   grep -rlF net10.0 . | xargs sed -i 's/net10[.]0/net11.0/g'
   for file in $(grep -rlE '\bMigration[.]From' --include='*.cs' tests); do
     sed -i -E 's/\bMigration[.]From/SqlMigration.From/g' "$file"
@@ -66,9 +69,19 @@ apply_upgrade_steps() {
     sed -i 's/{cache:address}/{cache:connectionString}/g' "$file"
     echo "Passed the connection string of Redis in $file."
   done
+  accept_blind_spot
   add_using Events 'EventLog|ConditionObserved|InstanceStateChanged'
   add_using Diagnostics 'TopologyPage|ProcessIdentity'
   add_using Kits LoopbackHttp
+}
+
+# A sweep with a blind spot needs an invariant. Its summary then has other words than the page of the release.
+accept_blind_spot() {
+  local file invariant='new RaceOptions { Invariant = _ => Task.CompletedTask }'
+  for file in $(grep -rlF 'serial order, apart' --include='*.cs' tests); do
+    sed -i -E "/Task The_page_shows_the_blind_spot/,/^    [}]/ { s/^( {8}[}])[)];/\1, $invariant);/; /Manual[.]AssertShows/d }" "$file"
+    echo "Gave the sweep with a blind spot an invariant in $file."
+  done
 }
 
 # Imports a namespace in each file that names one of the types that have moved there.

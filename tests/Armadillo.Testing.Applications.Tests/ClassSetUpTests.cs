@@ -1,7 +1,7 @@
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Redis;
-using Armadillo.Testing.TestLifetime.SetUps;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using StackExchange.Redis;

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.TestLifetime.SetUps;
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;

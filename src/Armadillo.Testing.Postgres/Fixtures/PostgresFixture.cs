@@ -5,7 +5,7 @@ namespace Armadillo.Testing.Postgres;
 
 /// <summary>
 /// A running PostgreSQL server. Test classes that ask for a <see cref="TestDatabase"/> get one for each test, and run on the server in parallel.
-/// Fixtures with the same migrations and settings share one server. Derive from it to specify migrations.
+/// Fixtures with the same migrations and settings share a pool of servers. Derive from it to specify migrations.
 /// </summary>
 /// <example>
 /// <code>

@@ -2,7 +2,7 @@ namespace Armadillo.Testing.RabbitMq;
 
 /// <summary>
 /// A running RabbitMQ server. Test classes that ask for a <see cref="TestVirtualHost"/> get one for each test, and run on the server in
-/// parallel. Fixtures with equal specs share one server.
+/// parallel. Fixtures with equal specs share a pool of servers.
 /// </summary>
 /// <example>
 /// <code>

@@ -13,7 +13,7 @@ internal sealed class SetUpSink(SetUpTree scopes, IMessageBus runner) : IMessage
 {
     private const string SynchronousReporting = "xunit.execution.SynchronousMessageReporting";
 
-    /// <summary>Returns the sink for a run, and changes the options if its classes have fixtures with code of their own.</summary>
+    /// <summary>Returns the sink for a run, and changes the options if it must know when classes begin and end.</summary>
     public static IMessageSink Wrap(
         IMessageSink runner, AssemblyRun run, IEnumerable<ITestCase> testCases, ITestFrameworkExecutionOptions options)
     {

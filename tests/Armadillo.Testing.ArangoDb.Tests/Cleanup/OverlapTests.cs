@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Diagnostics;
-using Armadillo.Testing.TestLifetime.SetUps;
 using Armadillo.Testing.Tests.Baselines;
 using OneServer = Armadillo.Testing.ArangoDb.Tests.Cleanup.WithoutResetTests.OneServer;
 

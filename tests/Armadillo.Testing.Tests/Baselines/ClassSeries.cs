@@ -1,5 +1,4 @@
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Tests.Baselines;
 

@@ -45,7 +45,8 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
         {
             foreach (var lease in leases)
             {
-                if (await lease.Baseline!.TryCaptureCheckpointAsync(lease.CleanupTimeout).ConfigureAwait(false) is { } checkpoint)
+                var timeout = lease.TestBed.CleanupTimeout;
+                if (await lease.Baseline!.TryCaptureCheckpointAsync(timeout).ConfigureAwait(false) is { } checkpoint)
                 {
                     _checkpoints[lease] = checkpoint;
                 }
@@ -53,7 +54,7 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
 
             if (leases.Any(lease => lease.Topology.Instances.Any(instance => IsStore(instance) && !HasCheckpoint(lease, instance))))
             {
-                Digest = await DataDigest.ReadAsync(Servers, leases[0].CleanupTimeout).ConfigureAwait(false);
+                Digest = await DataDigest.ReadAsync(Servers, leases[0].TestBed.CleanupTimeout).ConfigureAwait(false);
             }
         }
         catch (Exception e)

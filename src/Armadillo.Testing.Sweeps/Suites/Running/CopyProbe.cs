@@ -53,7 +53,8 @@ internal sealed class CopyProbe
         var before = _origin.Original.DataBefore;
         if (before.Count > 0)
         {
-            before = await DataDigest.ReadAsync(_origin.State.Servers, _origin.State.Leases[0].CleanupTimeout).ConfigureAwait(false);
+            before = await DataDigest.ReadAsync(_origin.State.Servers, _origin.State.Leases[0].TestBed.CleanupTimeout)
+                .ConfigureAwait(false);
         }
 
         var copies = new List<CopyRun>();

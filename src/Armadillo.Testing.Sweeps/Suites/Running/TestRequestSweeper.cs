@@ -79,7 +79,8 @@ internal sealed class TestRequestSweeper(string id, TestRequests requests, TestS
         {
             foreach (var lease in requests.Leases)
             {
-                if (await lease.Baseline!.TryCaptureCheckpointAsync(lease.CleanupTimeout).ConfigureAwait(false) is { } checkpoint)
+                var timeout = lease.TestBed.CleanupTimeout;
+                if (await lease.Baseline!.TryCaptureCheckpointAsync(timeout).ConfigureAwait(false) is { } checkpoint)
                 {
                     checkpoints.Add(checkpoint);
                 }

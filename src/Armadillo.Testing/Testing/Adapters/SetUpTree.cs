@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Armadillo.Testing.Runs;
-using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Adapters;
 

@@ -80,7 +80,7 @@ public static class ItemOwnership
         var lease = TestScope.Running?.Leases.All.FirstOrDefault(other => other.Topology == topology);
         if (lease is { IsIsolated: true, SharesData: false } && !LibraryWork.IsCurrent)
         {
-            lease.MainDatabaseCheck.BeginWatch(server, createReader);
+            lease.Steps.MainDatabaseCheck.BeginWatch(server, createReader);
         }
     }
 

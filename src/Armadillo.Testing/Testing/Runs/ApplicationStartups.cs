@@ -55,8 +55,9 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
         };
     }
 
-    /// <summary>Returns the step that judges a test after the reset.</summary>
-    public TestStep CreateCheck(TopologyLease lease, TestScope test) => new Check(this, lease, test);
+    /// <summary>Returns the step that judges a test after the reset, if it has had the servers to itself.</summary>
+    public TestStep CreateCheck(TestBed testBed, Topology topology, TestScope test, StepCleanup cleanup) =>
+        new Check(this, testBed, topology, test, cleanup);
 
     public void Dispose() => _watch.Dispose();
 
@@ -107,7 +108,8 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
     private sealed record Startup(Starter Starter, TestBed TestBed, ApplicationHost Host, StartupWrites Writes);
 
     [SuppressMessage("Design", "CA1001", Justification = "Every step that has begun is ended.")]
-    private sealed class Check(ApplicationStartups startups, TopologyLease lease, TestScope test) : TestStep
+    private sealed class Check(ApplicationStartups startups, TestBed testBed, Topology topology, TestScope test, StepCleanup cleanup)
+        : TestStep
     {
         private List<Startup> _watched = [];
         private ApplicationUse? _use;
@@ -118,7 +120,7 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
             _watched =
             [
                 .. from startup in startups._startups
-                   where !lease.IsShared && startup.TestBed == lease.TestBed && startup.Host.IsAlive
+                   where startup.TestBed == testBed && startup.Host.IsAlive
                    where !ownSetUps.Contains(startup.Starter.SetUp)
                    select startup,
             ];
@@ -133,9 +135,10 @@ internal sealed class ApplicationStartups : IStartupWatcher, IDisposable
         public override async Task EndAsync(TestEnd end)
         {
             _use?.Dispose();
-            foreach (var startup in _watched.Where(startup => _use!.Includes(startup.Host) && lease.Cleanup.CanGoOn))
+            foreach (var startup in _watched.Where(startup => _use!.Includes(startup.Host) && cleanup.CanGoOn))
             {
-                if (!lease.TestBed.NeedsReplacement && await startup.Writes.AreMissingAsync(lease.Baseline!).ConfigureAwait(false))
+                var baseline = testBed.Baselines.GetActive(topology);
+                if (!testBed.NeedsReplacement && await startup.Writes.AreMissingAsync(baseline).ConfigureAwait(false))
                 {
                     end.Problems.Add(new InvalidOperationException(
                         $"{startup.Starter.Name} has started {startup.Host.Name}, so a reset has removed what that application wrote at "

@@ -11,7 +11,7 @@ internal sealed class LeaseQueue
 {
     private readonly Lock _lock = new();
     private readonly List<(object Test, AccessLock Access)> _holds = [];
-    private readonly List<Wait> _waits = [];
+    private readonly List<LockWait> _waits = [];
     private readonly ConditionalWeakTable<object, AccessLock> _turns = [];
 
     /// <summary>Held by the one test that may take topologies in any order.</summary>
@@ -20,19 +20,20 @@ internal sealed class LeaseQueue
     /// <summary>Returns the lock of a server for <see cref="ServerTurns"/>.</summary>
     public AccessLock GetTurn(object handle) => _turns.GetOrAdd(handle, static _ => new AccessLock());
 
-    /// <summary>Waits for a lock, unless that would be a deadlock. Call <see cref="Forget"/> before leaving it.</summary>
-    /// <param name="test">Identifies the test.</param>
-    /// <param name="access">The lock.</param>
-    /// <param name="canYield">Whether the test can do without the lock, or try again, when it takes part in a deadlock.</param>
-    /// <param name="enterAsync">Enters the lock.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <summary>Enters a lock alone, unless that would be a deadlock. Call <see cref="Forget"/> before leaving it.</summary>
     /// <returns>False when the wait was ended to resolve a deadlock.</returns>
-    public async Task<bool> TryEnterAsync(
-        object test, AccessLock access, bool canYield, Func<CancellationToken, Task> enterAsync, CancellationToken cancellationToken)
+    public async Task<bool> TryEnterAloneAsync(object test, AccessLock access, CancellationToken cancellationToken)
     {
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var wait = new Wait(test, access, canYield);
-        var entering = enterAsync(cancellation.Token);
+        using var wait = new LockWait(test, access, canYield: true, cancellationToken);
+        return await WatchAsync(wait, access.EnterAsync(isShared: false, wait.Token)).ConfigureAwait(false);
+    }
+
+    /// <summary>Awaits the entry into a lock, unless that is a deadlock. Call <see cref="Forget"/> before leaving the lock.</summary>
+    /// <param name="wait">Who waits for which lock.</param>
+    /// <param name="entering">The entry, which observes the token of <paramref name="wait"/>.</param>
+    /// <returns>False when the wait was ended to resolve a deadlock.</returns>
+    public async Task<bool> WatchAsync(LockWait wait, Task entering)
+    {
         try
         {
             if (!entering.IsCompleted)
@@ -40,7 +41,7 @@ internal sealed class LeaseQueue
                 Add(wait);
                 if (await Task.WhenAny(entering, wait.Ended.Task).ConfigureAwait(false) != entering)
                 {
-                    await cancellation.CancelAsync().ConfigureAwait(false);
+                    await wait.CancelAsync().ConfigureAwait(false);
                 }
             }
 
@@ -48,12 +49,12 @@ internal sealed class LeaseQueue
             lock (_lock)
             {
                 _waits.Remove(wait);
-                _holds.Add((test, access));
+                _holds.Add((wait.Test, wait.Access));
             }
 
             return true;
         }
-        catch (OperationCanceledException) when (wait.Ended.Task.IsCompleted && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (wait.HasYielded)
         {
             return false;
         }
@@ -84,7 +85,7 @@ internal sealed class LeaseQueue
         }
     }
 
-    private void Add(Wait wait)
+    private void Add(LockWait wait)
     {
         lock (_lock)
         {
@@ -99,7 +100,7 @@ internal sealed class LeaseQueue
     }
 
     /// <summary>Returns the waits that lead from the first one of a path back to its test; null when none do.</summary>
-    private List<Wait>? FindCycle(List<Wait> path)
+    private List<LockWait>? FindCycle(List<LockWait> path)
     {
         foreach (var (holder, access) in _holds)
         {
@@ -124,15 +125,32 @@ internal sealed class LeaseQueue
 
         return null;
     }
+}
 
-    private sealed class Wait(object test, AccessLock access, bool canYield)
-    {
-        public object Test => test;
+/// <summary>The wait of a test for a lock.</summary>
+/// <param name="test">Identifies the test.</param>
+/// <param name="access">The lock.</param>
+/// <param name="canYield">Whether the test can do without the lock, or try again, when it takes part in a deadlock.</param>
+/// <param name="cancellationToken">Cancels the test.</param>
+internal sealed class LockWait(object test, AccessLock access, bool canYield, CancellationToken cancellationToken) : IDisposable
+{
+    private readonly CancellationTokenSource _cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
 
-        public AccessLock Access => access;
+    public object Test => test;
 
-        public bool CanYield => canYield;
+    public AccessLock Access => access;
 
-        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    }
+    public bool CanYield => canYield;
+
+    /// <summary>Is cancelled with the test, or to resolve a deadlock.</summary>
+    public CancellationToken Token => _cancellation.Token;
+
+    /// <summary>Completes when this wait has been chosen to resolve a deadlock.</summary>
+    public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public bool HasYielded => Ended.Task.IsCompleted && !cancellationToken.IsCancellationRequested;
+
+    public Task CancelAsync() => _cancellation.CancelAsync();
+
+    public void Dispose() => _cancellation.Dispose();
 }

@@ -49,6 +49,6 @@ internal sealed class TestOnceCalls(AssemblyRun run, TestLeases leases, string n
 
     private SetUp CreateSetUp() => new(name, leases.SetUp, run)
     {
-        OnceCalls = { OnBaselineChangedAsync = testBed => leases.Find(testBed)!.FollowBaselineAsync() },
+        OnceCalls = { OnBaselineChangedAsync = testBed => leases.Find(testBed)!.Steps.FollowBaselineAsync() },
     };
 }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Runs;
 

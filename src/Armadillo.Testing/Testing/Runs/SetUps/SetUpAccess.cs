@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Armadillo.Testing.TestLifetime.SetUps;
+namespace Armadillo.Testing.Adapters;
 
 /// <summary>How long a set-up can have servers to itself without a deadlock in the test framework.</summary>
 /// <remarks>

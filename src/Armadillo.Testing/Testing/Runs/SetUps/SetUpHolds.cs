@@ -50,9 +50,7 @@ internal sealed class SetUpHolds(LeaseQueue queue)
     /// <summary>Waits for a test bed, unless that would be a deadlock.</summary>
     public async Task<bool> TryEnterAsync(TestBed testBed)
     {
-        var hasEntered = await queue.TryEnterAsync(
-            this, testBed.Access, canYield: true, token => testBed.Access.EnterAsync(isShared: false, token), CancellationToken.None)
-            .ConfigureAwait(false);
+        var hasEntered = await queue.TryEnterAloneAsync(this, testBed.Access, CancellationToken.None).ConfigureAwait(false);
         if (hasEntered)
         {
             lock (_lock)

@@ -1,7 +1,7 @@
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
-using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Runs;
 

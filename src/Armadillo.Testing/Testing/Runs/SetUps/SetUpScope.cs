@@ -5,7 +5,6 @@ using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Runs;
 using Armadillo.Testing.TestBeds;
-using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Adapters;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.TestBeds;
-using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Runs;
 

@@ -8,25 +8,26 @@ using Armadillo.Testing.TestBeds;
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Captures the baseline before the first test that has the topology to itself, and returns to it after each such test.</summary>
-internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
+internal sealed class BaselineReset(TestBed testBed, Topology topology, LeasedTest test, StepCleanup cleanup) : RestoringStep
 {
     private TopologyBaseline? _baseline;
     private IReadOnlyList<Instance> _runningInstances = [];
     private long _beginTimestamp;
 
-    private TimeSummary? Summary => lease.TestBed.Summary;
+    private TimeSummary? Summary => testBed.Summary;
 
     public override async Task BeginAsync()
     {
-        if (lease.Baseline is not { IsEmpty: false } baseline)
+        var baseline = testBed.Baselines.GetActive(topology);
+        if (baseline.IsEmpty)
         {
             return;
         }
 
-        var cancellationToken = lease.Run.CancellationToken;
+        var cancellationToken = test.CancellationToken;
         await baseline.ConfirmAsync(cancellationToken).ConfigureAwait(false);
         await CaptureAsync(baseline, cancellationToken).ConfigureAwait(false);
-        _runningInstances = [.. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
+        _runningInstances = [.. topology.Instances.Where(instance => instance.State == InstanceState.Running)];
         _baseline = baseline;
         _beginTimestamp = Stopwatch.GetTimestamp();
     }
@@ -60,9 +61,9 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
             return;
         }
 
-        if (!lease.TestBed.NeedsReplacement)
+        if (!testBed.NeedsReplacement)
         {
-            await lease.Cleanup.RunAsync(end, "the reset", token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
+            await cleanup.RunAsync(end, "the reset", token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
         }
     }
 
@@ -79,7 +80,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         }
         finally
         {
-            baseline.KeepsData = lease.SharesData;
+            baseline.KeepsData = testBed.SharesData;
             Summary?.CountTest(Stopwatch.GetElapsedTime(_beginTimestamp));
         }
     }
@@ -87,19 +88,19 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
     private async Task CaptureAsync(TopologyBaseline baseline, CancellationToken cancellationToken)
     {
         var begin = Stopwatch.GetTimestamp();
-        var wasNeverIdle = lease.Topology.Activity.IsNeverIdle;
-        var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
-        if (!wasNeverIdle && lease.Topology.Activity.IsNeverIdle)
+        var wasNeverIdle = topology.Activity.IsNeverIdle;
+        var lines = await topology.CancelOnCrashAsync(baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+        if (!wasNeverIdle && topology.Activity.IsNeverIdle)
         {
-            Summary?.AddSlowStart(lease.TestBed.FixtureName, TimeLoss.NeverIdle, Stopwatch.GetElapsedTime(begin));
+            Summary?.AddSlowStart(testBed.FixtureName, TimeLoss.NeverIdle, Stopwatch.GetElapsedTime(begin));
         }
 
-        lines.ForEach(lease.Test.Report);
+        lines.ForEach(test.Report);
     }
 
     private async Task ResetAsync(TopologyBaseline baseline, TestEnd end, CancellationToken cancellationToken)
     {
-        var driver = new ResetDriver(lease.TestBed, baseline, ResetOccasion.AfterTest(lease.Run.Test, _runningInstances));
+        var driver = new ResetDriver(testBed, baseline, ResetOccasion.AfterTest(test.Run.Test, _runningInstances));
         var report = await driver.RunAsync(Show, cancellationToken).ConfigureAwait(false);
 
         // After the reset of a kit, the data is known to be right, so the application is one that cannot start twice.
@@ -107,19 +108,19 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         {
             var message = $"{crash.Report.Instance} died when it was started again. The reset of {server.Instance.Name} may delete what it "
                 + $"needs, such as the journal of its migrations (with Respawn, set TablesToIgnore).\n{crash.Message}";
-            end.Problems.Add(new TestCleanupException(lease.Topology.Name, message, crash));
+            end.Problems.Add(new TestCleanupException(topology.Name, message, crash));
         }
 
         if (report.Differences.Count > 0)
         {
-            end.Problems.Add(new ResetVerificationException(lease.Topology.Name, report.Differences));
+            end.Problems.Add(new ResetVerificationException(topology.Name, report.Differences));
         }
     }
 
     private void Show(ResetNote note)
     {
-        note = note with { Text = lease.Topology.Parts.Secrets.ApplyWithNewFiles(note.Text) };
-        lease.Topology.Events.Append(new Note($"cleaned up: {note.Text}"));
-        lease.Test.WriteLine(note.Describe());
+        note = note with { Text = topology.Parts.Secrets.ApplyWithNewFiles(note.Text) };
+        topology.Events.Append(new Note($"cleaned up: {note.Text}"));
+        test.WriteLine(note.Describe());
     }
 }

@@ -1,8 +1,10 @@
+using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailureData;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Records;
+using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Runs;
@@ -26,7 +28,8 @@ namespace Armadillo.Testing.Runs;
 /// Text that looks like a token is replaced by a short hash such as <c>#3fa9</c>. A GUID with dashes is shown.
 /// </para>
 /// </remarks>
-internal sealed class ChangedRows(TopologyLease lease)
+internal sealed class ChangedRows(
+    TestBed testBed, Topology topology, TestResources resources, LeasedTest test, StepCleanup cleanup, bool isShared)
 {
     private readonly Queue<ServerRead> _beforeReset = [];
 
@@ -42,23 +45,23 @@ internal sealed class ChangedRows(TopologyLease lease)
     /// <summary>Must end after the reset and the removal of leftovers.</summary>
     public TestStep CompareServers => new Step(this, CompareServersAsync);
 
-    private Topology Topology => lease.Topology;
+    private TopologyBaseline? Baseline => isShared ? null : testBed.Baselines.GetActive(topology);
 
     /// <summary>Returns the readers of the isolated resources of the test.</summary>
     public IEnumerable<(ITestResourceFactory Factory, RecordReader Reader)> ListResourceReaders() =>
-        from entry in lease.Resources
+        from entry in resources.Created
         let reader = CreateReader(entry.Factory, entry.Resource)
         where reader is not null
         select (entry.Factory, reader);
 
     /// <summary>Returns the readers of the running servers, unless the test has only isolated resources there.</summary>
-    public IEnumerable<(string Server, RecordReader Reader)> ListServerReaders() => lease is { IsShared: true, SharesData: false }
+    public IEnumerable<(string Server, RecordReader Reader)> ListServerReaders() => isShared && !testBed.SharesData
         ? []
-        : KitRecordReaders.CreateAll(Topology).Where(entry => Topology[entry.Server].State == InstanceState.Running);
+        : KitRecordReaders.CreateAll(topology).Where(entry => topology[entry.Server].State == InstanceState.Running);
 
     /// <summary>A sweep shows the rows of its own runs. After a crash nothing is reset, so the kept directory has the data.</summary>
-    private bool IsWanted(TestEnd end) => end.Outcome == TestOutcome.Failed && lease.TestBed.Options.ShowChangedRows
-        && lease.Cleanup.CanGoOn && !end.FailureChain.Any(failure => failure is IExplainedFailure { IsExplained: true });
+    private bool IsWanted(TestEnd end) => end.Outcome == TestOutcome.Failed && testBed.Options.ShowChangedRows
+        && cleanup.CanGoOn && !end.FailureChain.Any(failure => failure is IExplainedFailure { IsExplained: true });
 
     private async Task CompareResourcesAsync()
     {
@@ -78,15 +81,15 @@ internal sealed class ChangedRows(TopologyLease lease)
             return DataChanges.Find(source, empty, await ReadAsync(reader, empty).ConfigureAwait(false));
         }
 
-        var rows = lease.TestBed.KeptRows.Get(factory.Type, Topology, () => new ResourceRows(Topology.Parts.Services.Time));
+        var rows = testBed.KeptRows.Get(factory.Type, topology, () => new ResourceRows(topology.Parts.Services.Time));
         return await rows.CompareAsync(source, seed => ReadAsync(reader, seed), seed => ReadNewResourceAsync(factory, seed))
             .ConfigureAwait(false);
     }
 
     private async Task<DataSnapshot> ReadNewResourceAsync(ITestResourceFactory factory, DataSnapshot counterpart)
     {
-        using var limit = Deadline.After(lease.CleanupTimeout, Topology.Parts.Services.Time).CreateTokenSource(CancellationToken.None);
-        var resource = await Topology.CancelOnCrashAsync(token => factory.CreateAsync(lease.Run, token), limit.Token).ConfigureAwait(false);
+        using var limit = Deadline.After(testBed.CleanupTimeout, topology.Parts.Services.Time).CreateTokenSource(CancellationToken.None);
+        var resource = await topology.CancelOnCrashAsync(token => factory.CreateAsync(test.Run, token), limit.Token).ConfigureAwait(false);
         try
         {
             return await ReadAsync(CreateReader(factory, resource)!, counterpart).ConfigureAwait(false);
@@ -99,13 +102,13 @@ internal sealed class ChangedRows(TopologyLease lease)
 
     private async Task ReadServersAsync()
     {
-        if (lease.SharesData)
+        if (testBed.SharesData)
         {
             // No reset follows, so nothing tells the rows of this test from those of the others.
             return;
         }
 
-        var reset = lease.Baseline?.Captured.Select(server => server.Instance.Name).ToList() ?? [];
+        var reset = Baseline?.Captured.Select(server => server.Instance.Name).ToList() ?? [];
         var cleanedUp = ListServerReaders().Where(entry => reset.Contains(entry.Server) || entry.Reader.ResetGap is not null);
         foreach (var (server, reader) in cleanedUp)
         {
@@ -118,9 +121,9 @@ internal sealed class ChangedRows(TopologyLease lease)
         // Only the reset of a kit is known to leave the same rows each time.
         var rows = new BaselineRows();
         HashSet<string>? written = null;
-        if (lease.Baseline?.KitServers.FirstOrDefault(kit => kit.Instance.Name == server) is { } baseline && reader.ResetGap is null)
+        if (Baseline?.KitServers.FirstOrDefault(kit => kit.Instance.Name == server) is { } baseline && reader.ResetGap is null)
         {
-            rows = lease.TestBed.KeptRows.Get(server, baseline.CaptureId, static () => new BaselineRows());
+            rows = testBed.KeptRows.Get(server, baseline.CaptureId, static () => new BaselineRows());
             written = await FindWrittenTablesAsync(baseline).ConfigureAwait(false);
         }
 
@@ -148,7 +151,7 @@ internal sealed class ChangedRows(TopologyLease lease)
         while (_beforeReset.TryDequeue(out var read))
         {
             var (server, reader, written, after, rows) = read;
-            if (lease.TestBed.NeedsReplacement)
+            if (testBed.NeedsReplacement)
             {
                 Write($"the rows of {server} cannot be compared with the baseline, because the servers are replaced instead of reset");
                 continue;
@@ -178,10 +181,10 @@ internal sealed class ChangedRows(TopologyLease lease)
 
     private void Report(DataChanges changes)
     {
-        Topology.Parts.Secrets.AddFiles();
-        var report = new ChangeReport(changes, Topology.Parts.Secrets);
-        var hasBundle = lease.TestBed.Options.FailureBundles;
-        lease.Test.WriteLine(report.ToOutput(hasBundle));
+        topology.Parts.Secrets.AddFiles();
+        var report = new ChangeReport(changes, topology.Parts.Secrets);
+        var hasBundle = testBed.Options.FailureBundles;
+        test.WriteLine(report.ToOutput(hasBundle));
         if (hasBundle && changes.Tables.Count > 0)
         {
             Sections.Add(report.ToSection());
@@ -189,12 +192,12 @@ internal sealed class ChangedRows(TopologyLease lease)
     }
 
     private RecordReader? CreateReader(ITestResourceFactory factory, object resource) =>
-        lease.TestBed.Services.GetServices<KitResourceReaders>().FirstOrDefault(readers => readers.Type == factory.Type)?.Create(resource);
+        testBed.Services.GetServices<KitResourceReaders>().FirstOrDefault(readers => readers.Type == factory.Type)?.Create(resource);
 
     private Task<DataSnapshot> ReadAsync(RecordReader reader, DataSnapshot counterpart, HashSet<string>? wanted = null) =>
         new SnapshotRead(reader, CreateDeadline()) { Counterpart = counterpart, Wanted = wanted }.RunAsync();
 
-    private Deadline CreateDeadline() => Topology.Parts.Deadlines.After(SnapshotRead.Timeout);
+    private Deadline CreateDeadline() => topology.Parts.Deadlines.After(SnapshotRead.Timeout);
 
     /// <summary>The report must neither fail the cleanup nor use up its time.</summary>
     private async Task TryAsync(string source, Func<Task> workAsync)
@@ -210,10 +213,10 @@ internal sealed class ChangedRows(TopologyLease lease)
             Write($"the rows of {source} could not be read: {e.GetFirstLine()}{hint}");
         }
 
-        lease.Cleanup.RestartClock();
+        cleanup.RestartClock();
     }
 
-    private void Write(string line) => lease.Run.WriteOutput(Topology.HideSecrets($"[{Topology.Name}] {line}"));
+    private void Write(string line) => test.Run.WriteOutput(topology.HideSecrets($"[{topology.Name}] {line}"));
 
     private sealed record ServerRead(string Server, RecordReader Reader, HashSet<string>? Written, DataSnapshot Data, BaselineRows Rows);
 

@@ -1,17 +1,20 @@
 using System.Diagnostics;
+using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.FailureData;
 using Armadillo.Testing.Hints;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Records;
+using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Looks for the evidence of each <see cref="Hint"/>, and writes the one that a failed test gets. No other step does.</summary>
 /// <remarks>A test gets at most one hint, and a test that merely fails an assertion usually gets none.</remarks>
-internal sealed class FailureHint(TopologyLease lease) : TestStep
+internal sealed class FailureHint(
+    TestBed testBed, Topology topology, EndedConnections endedConnections, LeasedTest test, StepCleanup cleanup, bool isShared) : TestStep
 {
     private const int MaxLogBytes = 1 << 20;
     private const int SampleSize = 1000;
@@ -22,16 +25,22 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
     private string? _earlierState;
     private Hint? _hint;
 
-    private Topology Topology => lease.Topology;
+    /// <summary>The set-up of the test's class; null when the adapter knows none.</summary>
+    public required SetUp? SetUp { get; init; }
 
-    private IServiceProvider Services => lease.TestBed.Services;
+    /// <inheritdoc cref="LeaseRequest.IsIsolated"/>
+    public required bool IsIsolated { get; init; }
+
+    private TopologyBaseline? Baseline => isShared ? null : testBed.Baselines.GetActive(topology);
+
+    private IServiceProvider Services => testBed.Services;
 
     public override async Task BeginAsync()
     {
-        _logMarks = [.. Topology.Instances.Select(instance => (instance, instance.Log.Mark()))];
-        _requestCount = Topology.Parts.Requests.Count;
+        _logMarks = [.. topology.Instances.Select(instance => (instance, instance.Log.Mark()))];
+        _requestCount = topology.Parts.Requests.Count;
         _beginTimestamp = Stopwatch.GetTimestamp();
-        if (lease.IsShared || lease.SharesData)
+        if (isShared || testBed.SharesData)
         {
             return;
         }
@@ -39,26 +48,26 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
         LibraryWork.EnterPolling();
         foreach (var kit in Services.GetServices<KitStateHints>())
         {
-            var states = await kit.FindAsync(lease.Run.CancellationToken).ConfigureAwait(false);
+            var states = await kit.FindAsync(test.CancellationToken).ConfigureAwait(false);
             _earlierState ??= states.OfType<string>().FirstOrDefault();
         }
     }
 
     public override async Task ExamineAsync(TestEnd end)
     {
-        if (end is not { Outcome: TestOutcome.Failed, Failure: not null, IsExplained: false } || lease.Cleanup.Crash is not null)
+        if (end is not { Outcome: TestOutcome.Failed, Failure: not null, IsExplained: false } || cleanup.Crash is not null)
         {
             return;
         }
 
         LibraryWork.EnterPolling();
         var lines = _logMarks.SelectMany(log => log.Instance.Log.ReadOriginalSince(log.Mark, MaxLogBytes).Lines).Select(line => line.Text);
-        var evidence = new HintEvidence(end.FailureChain, string.Join('\n', lines), Topology.Parts.Requests.Requests, _requestCount);
+        var evidence = new HintEvidence(end.FailureChain, string.Join('\n', lines), topology.Parts.Requests.Requests, _requestCount);
         _hint = FindServerError(evidence)
-            ?? lease.EndedConnections.Explain(evidence)
+            ?? endedConnections.Explain(evidence)
             ?? FindMissingSetUp(evidence)
             ?? FindLostSharedData(evidence)
-            ?? lease.Baseline?.Reset.Explain(evidence)
+            ?? Baseline?.Reset.Explain(evidence)
             ?? FindRepeatedSeed(evidence)
             ?? await FindUnsortedQueryAsync(evidence).ConfigureAwait(false)
             ?? FindEarlierState(evidence);
@@ -69,7 +78,7 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
     {
         if (_hint is not null && ReferenceEquals(end.Hint, _hint) && !end.IsExplained)
         {
-            lease.Run.WriteOutput(Topology.HideSecrets($"[{Topology.Name}] hint: {_hint.Text}"));
+            test.Run.WriteOutput(topology.HideSecrets($"[{topology.Name}] hint: {_hint.Text}"));
         }
 
         return Task.CompletedTask;
@@ -82,26 +91,31 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
     }
 
     private Hint? FindMissingSetUp(HintEvidence evidence) =>
-        lease.SharesData || lease.IsIsolated ? null : SetUpDoubts.Explain(lease.TestBed, lease.SetUp, evidence);
+        testBed.SharesData || IsIsolated ? null : SetUpDoubts.Explain(testBed, SetUp, evidence);
 
     private Hint? FindRepeatedSeed(HintEvidence evidence)
     {
-        var hasFailedToStart = Topology.Activity.FindHostBuiltSince(_beginTimestamp) is { HasStarted: false };
-        return hasFailedToStart && evidence.HasDuplicateKey && lease.Baseline is { HasStartup: true } ? Hint.RepeatedSeed : null;
+        var hasFailedToStart = topology.Activity.FindHostBuiltSince(_beginTimestamp) is { HasStarted: false };
+        return hasFailedToStart && evidence.HasDuplicateKey && Baseline is { HasStartup: true } ? Hint.RepeatedSeed : null;
     }
 
-    private Hint? FindLostSharedData(HintEvidence evidence) =>
-        lease is { SharesData: true, IsIsolated: false, TestBed.ReplacedBecause: { } reason } && evidence.MissingObject is { } name
-            ? Hint.LostSharedData(name, reason)
-            : null;
+    private Hint? FindLostSharedData(HintEvidence evidence)
+    {
+        if (!testBed.SharesData || IsIsolated)
+        {
+            return null;
+        }
+
+        return testBed.ReplacedBecause is { } reason && evidence.MissingObject is { } name ? Hint.LostSharedData(name, reason) : null;
+    }
 
     private async Task<Hint?> FindUnsortedQueryAsync(HintEvidence evidence)
     {
-        foreach (var (server, table) in lease.Baseline?.Reset.ListReorderedTables() ?? [])
+        foreach (var (server, table) in Baseline?.Reset.ListReorderedTables() ?? [])
         {
             if (!evidence.SeesClientsOf(server))
             {
-                lease.WarnOnce(Limitations.RowOrder(table, server));
+                test.WarnOnce(Limitations.RowOrder(table, server));
             }
             else if (!evidence.EndsWithFailedRequest
                 && await HasUnsortedQueryAsync(evidence, server, table.Split('.')[^1]).ConfigureAwait(false))
@@ -117,7 +131,7 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
     {
         var queries = evidence.Requests.Where(request => request.Instance == server && !request.HasFailed)
             .Select(request => $"{request.Text} {request.Ending}").Where(sql => HintEvidence.Mentions(sql, name)).Distinct().ToList();
-        var reader = KitRecordReaders.CreateAll(Topology).FirstOrDefault(entry => entry.Server == server).Reader;
+        var reader = KitRecordReaders.CreateAll(topology).FirstOrDefault(entry => entry.Server == server).Reader;
         if (queries.Count == 0 || reader is null || await FindTableAsync(reader, name).ConfigureAwait(false) is not { } table)
         {
             return false;
@@ -142,7 +156,7 @@ internal sealed class FailureHint(TopologyLease lease) : TestStep
     private async Task<RecordTable?> FindTableAsync(RecordReader reader, string name)
     {
         var records = new RecordSet(new HashSet<string> { name.ToLowerInvariant() }) { MaxRecords = SampleSize };
-        var deadline = Topology.Parts.Deadlines.After(SnapshotRead.Timeout);
+        var deadline = topology.Parts.Deadlines.After(SnapshotRead.Timeout);
         var read = Callback.RunAsync("The read", token => reader.ReadAsync(records, token), deadline, CancellationToken.None);
         await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return read.IsCompletedSuccessfully ? records.Tables.Values.FirstOrDefault(table => table.Name == name) : null;

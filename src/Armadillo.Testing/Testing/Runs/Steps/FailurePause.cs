@@ -1,25 +1,28 @@
 using Armadillo.Testing.FailureData;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Records;
+using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Keeps the servers of a failed test as they are until somebody has looked at them, when the options ask for it.</summary>
-internal static class FailurePause
+internal sealed class FailurePause(TestBed testBed, Topology topology, ChangedRows rows, LeasedTest test) : TestStep
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromHours(1);
 
-    public static async Task WaitAsync(TopologyLease lease)
+    public override async Task ExamineAsync(TestEnd end)
     {
-        if (lease.TestBed.Options.LivePage != LivePageMode.PauseOnFailure || lease.TestBed.Reports.Page is not { } page)
+        var isWanted = end.Outcome == TestOutcome.Failed && testBed.Options.LivePage == LivePageMode.PauseOnFailure;
+        if (!isWanted || testBed.Reports.Page is not { } page)
         {
             return;
         }
 
-        using var commands = new ConnectCommandLines(lease.Topology.Workspace.Directory);
-        var text = $"[{lease.Topology.Name}] {lease.Test.Name} failed and waits. "
+        using var commands = new ConnectCommandLines(topology.Workspace.Directory);
+        var text = $"[{topology.Name}] {test.Name} failed and waits. "
             + $"Look at {page.Address}, then run: armadillo continue";
-        foreach (var (source, reader) in ListReaders(lease))
+        foreach (var (source, reader) in ListReaders())
         {
             if (reader.GetConnectCommand() is { } command)
             {
@@ -33,7 +36,6 @@ internal static class FailurePause
         await wait.ConfigureAwait(false);
     }
 
-    private static IEnumerable<(string Source, RecordReader Reader)> ListReaders(TopologyLease lease) => lease.ChangedRows
-        .ListResourceReaders().Select(entry => ($"its {entry.Factory.Type.Name}", entry.Reader))
-        .Concat(lease.ChangedRows.ListServerReaders());
+    private IEnumerable<(string Source, RecordReader Reader)> ListReaders() =>
+        rows.ListResourceReaders().Select(entry => ($"its {entry.Factory.Type.Name}", entry.Reader)).Concat(rows.ListServerReaders());
 }

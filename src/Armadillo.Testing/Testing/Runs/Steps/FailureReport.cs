@@ -1,12 +1,14 @@
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Shows what the servers did during a failed test: in its output, and in a failure bundle with everything that is known.</summary>
-internal sealed class FailureReport(TopologyLease lease) : TestStep
+internal sealed class FailureReport(
+    TestBed testBed, Topology topology, ChangedRows rows, LeasedTest test, StepCleanup cleanup, bool isShared) : TestStep
 {
     /// <summary>A crash report or a sweep names the cause, and the bundle has all that the servers say about the consequences.</summary>
     private const int MaxBriefLogCharacters = 1000;
@@ -19,33 +21,26 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
     private string? _usageText;
     private List<BundleSection>? _sections;
 
-    private Topology Topology => lease.Topology;
-
-    private TestOptions Options => lease.TestBed.Options;
+    private TestOptions Options => testBed.Options;
 
     public override Task BeginAsync()
     {
-        _startTime = Topology.Now;
-        _runningInstances = [.. Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
-        _logs = new LogSlices(Topology);
+        _startTime = topology.Now;
+        _runningInstances = [.. topology.Instances.Where(instance => instance.State == InstanceState.Running)];
+        _logs = new LogSlices(topology);
 
         // The last event is the mark of this test.
-        var beginning = new TestBeginning(_startTime, Topology.Events.Events.Count - 1, Topology.Parts.Requests.Count, _logs.Marks);
-        _earlierTests = Topology.Parts.TestBeginnings.Add(beginning);
-        Topology.Parts.BundleFiles.Clear();
+        var beginning = new TestBeginning(_startTime, topology.Events.Events.Count - 1, topology.Parts.Requests.Count, _logs.Marks);
+        _earlierTests = topology.Parts.TestBeginnings.Add(beginning);
+        topology.Parts.BundleFiles.Clear();
 
         // What parallel tests use would be counted, too.
-        _usage = Options.FailureBundles && !lease.IsShared ? new ServerUsageReport(Topology) : null;
+        _usage = Options.FailureBundles && !isShared ? new ServerUsageReport(topology) : null;
         return Task.CompletedTask;
     }
 
     public override async Task ExamineAsync(TestEnd end)
     {
-        if (end.Outcome == TestOutcome.Failed)
-        {
-            await FailurePause.WaitAsync(lease).ConfigureAwait(false);
-        }
-
         if (end.Failure is null)
         {
             return;
@@ -54,7 +49,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         // The cleanup restarts servers, whose new log lines would hide those of the failure.
         _logs?.End();
         _usageText = await DescribeUsageAsync().ConfigureAwait(false);
-        if (Topology.CrashReports.FirstUnaccepted is null)
+        if (topology.CrashReports.FirstUnaccepted is null)
         {
             ReportStoppedServers();
             ReportFailedRequest();
@@ -64,7 +59,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         if (Options.FailureBundles && end.Outcome == TestOutcome.Failed)
         {
             // The cleanup removes the data that they show.
-            _sections = await FailureSections.CollectAsync(lease, end).ConfigureAwait(false);
+            _sections = await CollectSectionsAsync(end).ConfigureAwait(false);
         }
     }
 
@@ -79,7 +74,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         };
         if (logs is { Length: > 0 } text)
         {
-            lease.Run.WriteOutput(text);
+            test.Run.WriteOutput(text);
         }
 
         if (hasFailed && Options.FailureBundles)
@@ -92,11 +87,14 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
     private string? DescribeLogsOfFailure(TestEnd end)
     {
         var namesCause = end.FailureChain.Any(failure => failure is IExplainedFailure { IsExplained: true });
-        var isExplained = namesCause || lease.Cleanup.Crash is not null;
+        var isExplained = namesCause || cleanup.Crash is not null;
         var isBrief = Options.FailureBundles && isExplained;
-        var quoted = new QuotedLines(Topology, [.. end.FailureChain, .. end.Problems.All]);
+        var quoted = new QuotedLines(topology, [.. end.FailureChain, .. end.Problems.All]);
         return _logs?.ToText(isBrief ? MaxBriefLogCharacters : Options.MaxLogCharacters, quoted, omitsRoutine: Options.FailureBundles);
     }
+
+    private Task<List<BundleSection>> CollectSectionsAsync(TestEnd end) =>
+        new FailureSections(topology, testBed.Services, test).CollectAsync(readsStacks: end.IsTimeout && !isShared);
 
     private async Task<string?> DescribeUsageAsync() => _usage is null ? null : await _usage.DescribeAsync().ConfigureAwait(false);
 
@@ -106,7 +104,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         var descriptions = _runningInstances.Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted).Select(Describe).ToList();
         if (descriptions.Count > 0)
         {
-            lease.Test.WriteLine($"not running when the test failed: {string.Join(", ", descriptions)}");
+            test.WriteLine($"not running when the test failed: {string.Join(", ", descriptions)}");
         }
 
         static string Describe(Instance instance)
@@ -120,20 +118,20 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
     /// <summary>Exceptions of clients often name neither the request nor the server.</summary>
     private void ReportFailedRequest()
     {
-        var failed = Topology.Parts.Requests.Requests.Where(request => request is { HasFailed: true, IsOwn: false });
-        if (!lease.IsShared && failed.LastOrDefault(request => request.Time >= _startTime) is { } request)
+        var failed = topology.Parts.Requests.Requests.Where(request => request is { HasFailed: true, IsOwn: false });
+        if (!isShared && failed.LastOrDefault(request => request.Time >= _startTime) is { } request)
         {
-            var description = Topology.Parts.Secrets.ApplyWithNewFiles($"{request.Text} at {request.Instance}: {request.Result}");
-            lease.Test.WriteLine($"the last request that failed: {description.ReplaceLineEndings(" ")}");
+            var description = topology.Parts.Secrets.ApplyWithNewFiles($"{request.Text} at {request.Instance}: {request.Result}");
+            test.WriteLine($"the last request that failed: {description.ReplaceLineEndings(" ")}");
         }
     }
 
     /// <summary>No comparison shows what a skipped seed would have left in memory, so this is a fact and not a hint.</summary>
     private void ReportEarlierStart(TestEnd end)
     {
-        if (end.Outcome == TestOutcome.Failed && lease.TestBed.HasRestartedApplication)
+        if (end.Outcome == TestOutcome.Failed && testBed.HasRestartedApplication)
         {
-            lease.Test.WriteLine("the application started on the data of an earlier start. If this test passes alone, "
+            test.WriteLine("the application started on the data of an earlier start. If this test passes alone, "
                 + "set Tests:Sharing to Fixture, which gives each class new servers.");
         }
     }
@@ -142,8 +140,8 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
     {
         try
         {
-            var sections = _sections ?? await FailureSections.CollectAsync(lease, end).ConfigureAwait(false);
-            sections.InsertRange(0, lease.ChangedRows.Sections);
+            var sections = _sections ?? await CollectSectionsAsync(end).ConfigureAwait(false);
+            sections.InsertRange(0, rows.Sections);
             if ((_usageText ?? await DescribeUsageAsync().ConfigureAwait(false)) is { } usage)
             {
                 sections.Add(new BundleSection("Usage", usage));
@@ -151,13 +149,13 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
 
             // Behind a crash, the exception of the test says little.
             var failure = end.Problems.All.OfType<InstanceCrashedException>().FirstOrDefault() ?? end.Failure ?? (end.Problems.All is [var first, ..] ? first : null);
-            var path = BundlePaths.Prepare(Options.BundleDirectory, lease.Test.Name, Topology.Name);
-            FailureBundle.Write(path, Topology, lease.Test.Name, failure, sections, Options.FullBundles, _earlierTests);
-            lease.Run.Attach("failure-bundle", path);
+            var path = BundlePaths.Prepare(Options.BundleDirectory, test.Name, topology.Name);
+            FailureBundle.Write(path, topology, test.Name, failure, sections, Options.FullBundles, _earlierTests);
+            test.Run.Attach("failure-bundle", path);
         }
         catch (Exception e)
         {
-            lease.Run.WriteOutput($"The failure bundle could not be written: {e.Message}");
+            test.Run.WriteOutput($"The failure bundle could not be written: {e.Message}");
         }
     }
 }

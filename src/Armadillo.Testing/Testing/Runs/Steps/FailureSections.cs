@@ -9,25 +9,25 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Collects the sections of a failure bundle that only the running servers can tell. None may take long or fail the others.</summary>
-internal static class FailureSections
+internal sealed class FailureSections(Topology topology, IServiceProvider services, LeasedTest test)
 {
     private static readonly TimeSpan _sectionTimeout = TimeSpan.FromSeconds(5);
 
-    public static async Task<List<BundleSection>> CollectAsync(TopologyLease lease, TestEnd end)
+    public async Task<List<BundleSection>> CollectAsync(bool readsStacks)
     {
         var results = await Task.WhenAll(
         [
-            .. lease.TestBed.Services.GetServices<IBundleSection>()
-                .Select(section => DescribeAsync(section.Title, token => section.DescribeAsync(lease.Run.Test, token))),
-            .. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running).SelectMany(Diagnose),
+            .. services.GetServices<IBundleSection>()
+                .Select(section => DescribeAsync(section.Title, token => section.DescribeAsync(test.Run.Test, token))),
+            .. topology.Instances.Where(instance => instance.State == InstanceState.Running).SelectMany(Diagnose),
         ]).ConfigureAwait(false);
         var sections = results.OfType<BundleSection>().ToList();
-        if (end.IsTimeout && !lease.IsShared && await ReadStacksAsync(lease).ConfigureAwait(false) is { Count: > 0 } stacks)
+        if (readsStacks && await ReadStacksAsync().ConfigureAwait(false) is { Count: > 0 } stacks)
         {
             sections.Add(new BundleSection("Stacks", string.Join('\n', stacks.Select(StackText.Compose))));
             foreach (var instanceStacks in stacks.Where(HasKnownPlace))
             {
-                lease.Test.WriteLine($"at the timeout, {instanceStacks}");
+                test.WriteLine($"at the timeout, {instanceStacks}");
             }
         }
 
@@ -39,9 +39,9 @@ internal static class FailureSections
         instanceStacks.CurrentFrame is { } frame && (frame.Line is not null || instanceStacks.Stacks.Pid == Environment.ProcessId);
 
     /// <summary>Finds out what the test and the servers are doing, because one of them may hang.</summary>
-    private static async Task<IReadOnlyList<InstanceStacks>> ReadStacksAsync(TopologyLease lease)
+    private async Task<IReadOnlyList<InstanceStacks>> ReadStacksAsync()
     {
-        if (lease.Topology.Parts.Services.CrashOptions.StackTimeout == TimeSpan.Zero)
+        if (topology.Parts.Services.CrashOptions.StackTimeout == TimeSpan.Zero)
         {
             return [];
         }
@@ -51,7 +51,7 @@ internal static class FailureSections
         IReadOnlyList<InstanceStacks> servers = [];
         try
         {
-            var read = await lease.Topology.ReadStacksAsync(timeoutSource.Token).ConfigureAwait(false);
+            var read = await topology.ReadStacksAsync(timeoutSource.Token).ConfigureAwait(false);
             servers = [.. read.Where(instanceStacks => instanceStacks.Stacks.Threads.Count > 0)];
         }
         catch (OperationCanceledException)
@@ -59,11 +59,13 @@ internal static class FailureSections
             // The test may still say enough.
         }
 
-        var test = lease.Run.Test;
-        return test.MethodName is not null && await lease.Topology.Parts.Hangs.ReadTestStacksAsync($"{test.ClassName}.{test.MethodName}")
-            .ConfigureAwait(false) is { } stacks
-            ? [stacks, .. servers]
-            : servers;
+        if (test.Run.Test is not { MethodName: { } method, ClassName: var className })
+        {
+            return servers;
+        }
+
+        var ofTest = await topology.Parts.Hangs.ReadTestStacksAsync($"{className}.{method}").ConfigureAwait(false);
+        return ofTest is null ? servers : [ofTest, .. servers];
     }
 
     /// <summary>Runs the commands that the spec of an instance names for this.</summary>

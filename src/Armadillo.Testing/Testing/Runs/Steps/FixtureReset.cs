@@ -7,18 +7,18 @@ namespace Armadillo.Testing.Runs;
 
 /// <summary>Calls <c>OnResetAsync</c> after the reset of the servers, to which an application may respond by calling a fake.</summary>
 /// <remarks>It also runs after a crash, because the fixture and its fakes outlive the topology.</remarks>
-internal sealed class FixtureReset(TopologyLease lease) : RestoringStep
+internal sealed class FixtureReset(TestBed testBed, Topology topology, TestScope? scope) : RestoringStep
 {
     public override async Task RestoreAsync(TestEnd end)
     {
-        var all = lease.TestBed.Preparations.All;
-        if (all.TrueForAll(preparation => preparation.ResetAsync is null) || lease.Baseline is not { KeepsData: false })
+        var all = testBed.Preparations.All;
+        if (all.TrueForAll(preparation => preparation.ResetAsync is null) || testBed.Baselines.GetActive(topology).KeepsData)
         {
             return;
         }
 
         // The equal fixture of another class may be in the middle of its set-up.
-        var ofTest = all.FindAll(preparation => preparation.Fixture is ITopologyFixture fixture && lease.Scope?.Has(fixture) is true);
+        var ofTest = all.FindAll(preparation => preparation.Fixture is ITopologyFixture fixture && scope?.Has(fixture) is true);
         foreach (var preparation in ofTest.Count > 0 ? ofTest : all)
         {
             await CallAsync(preparation, end).ConfigureAwait(false);
@@ -32,7 +32,7 @@ internal sealed class FixtureReset(TopologyLease lease) : RestoringStep
             return;
         }
 
-        var deadline = Deadline.After(lease.CleanupTimeout, lease.Topology.Parts.Services.Time);
+        var deadline = Deadline.After(testBed.CleanupTimeout, topology.Parts.Services.Time);
         using var limit = deadline.CreateTokenSource(CancellationToken.None);
         var token = limit.Token;
         try
@@ -45,8 +45,8 @@ internal sealed class FixtureReset(TopologyLease lease) : RestoringStep
             var cause = token.IsCancellationRequested
                 ? $"did not end within Tests:{nameof(TestOptions.CleanupTimeout)}."
                 : $"threw {e.GetType().Name}: {e.Message}";
-            var message = lease.Topology.HideSecrets($"{preparation.Fixture.GetType().Name}.OnResetAsync {cause}");
-            end.Problems.Add(new TestCleanupException(lease.Topology.Name, message, e));
+            var message = topology.HideSecrets($"{preparation.Fixture.GetType().Name}.OnResetAsync {cause}");
+            end.Problems.Add(new TestCleanupException(topology.Name, message, e));
         }
     }
 }

@@ -6,9 +6,9 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Removes what the test has left on the servers, and fails it for that unless the options allow it.</summary>
-internal sealed class Leftovers(TopologyLease lease) : RestoringStep
+internal sealed class Leftovers(TestBed testBed, Topology topology, LeasedTest test, StepCleanup cleanup, bool isShared) : RestoringStep
 {
-    private readonly RequestedItems _requested = new(lease.Topology, lease.TestBed.Services, lease.Test);
+    private readonly RequestedItems _requested = new(topology, testBed.Services, test);
     private IReadOnlyList<(ILeftoverCheck Check, IReadOnlyCollection<string> Items)> _itemsBefore = [];
     private Func<List<string>> _listVisitors = static () => [];
     private bool _hasOverlapped;
@@ -21,15 +21,15 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
 
     public override async Task BeginAsync()
     {
-        if (!lease.IsShared && AreChecked(lease.TestBed))
+        if (!isShared && AreChecked(testBed))
         {
-            _listVisitors = lease.Topology.Parts.Use.Visitors.Watch();
-            if (lease.HasTest)
+            _listVisitors = topology.Parts.Use.Visitors.Watch();
+            if (test.IsReal)
             {
                 _requested.Watch();
             }
 
-            _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken)
+            _itemsBefore = await ListAsync(testBed.Services.GetServices<ILeftoverCheck>(), test.CancellationToken)
                 .ConfigureAwait(false);
         }
     }
@@ -37,35 +37,35 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
     /// <summary>Runs work whose items are meant to stay.</summary>
     public async Task<T> KeepItemsOfAsync<T>(Func<Task<T>> workAsync)
     {
-        var earlier = await FindAsync(lease.Run.CancellationToken).ConfigureAwait(false);
+        var earlier = await FindAsync(test.CancellationToken).ConfigureAwait(false);
         var result = await workAsync().ConfigureAwait(false);
-        var kept = (await FindAsync(lease.Run.CancellationToken).ConfigureAwait(false)).Except(earlier)
+        var kept = (await FindAsync(test.CancellationToken).ConfigureAwait(false)).Except(earlier)
             .ToLookup(leftover => leftover.Check, leftover => leftover.Item);
         _itemsBefore = [.. _itemsBefore.Select(part => part with { Items = [.. part.Items, .. kept[part.Check]] })];
         return result;
     }
 
-    public override Task RestoreAsync(TestEnd end) => lease.Cleanup.RunAsync(end, "the removal of leftovers", RemoveOnRequestAsync);
+    public override Task RestoreAsync(TestEnd end) => cleanup.RunAsync(end, "the removal of leftovers", RemoveOnRequestAsync);
 
     public override async Task EndAsync(TestEnd end)
     {
-        if (lease.TestBed.IsStopping)
+        if (testBed.IsStopping)
         {
             return;
         }
 
-        await lease.Cleanup.RunAsync(end, "the search for leftovers", async cancellationToken =>
+        await cleanup.RunAsync(end, "the search for leftovers", async cancellationToken =>
         {
             if (await FindOwnAsync(cancellationToken).ConfigureAwait(false) is [_, ..] leftovers)
             {
                 await ReportAsync(leftovers, end, cancellationToken).ConfigureAwait(false);
             }
         }).ConfigureAwait(false);
-        lease.Topology.Parts.Use.CreatedItems.Clear();
+        topology.Parts.Use.CreatedItems.Clear();
     }
 
     /// <summary>With several servers of a kit, an item begins with the name of its server.</summary>
-    private bool BelongsToTest(Leftover leftover) => lease.Topology.Parts.Use.CreatedItems
+    private bool BelongsToTest(Leftover leftover) => topology.Parts.Use.CreatedItems
         .Where(created => created.Kind == leftover.Check.Kind)
         .Any(created => leftover.Item == created.Item || leftover.Item.EndsWith($": {created.Item}", StringComparison.Ordinal));
 
@@ -78,7 +78,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         var visitors = _listVisitors();
 
         // A set-up that asks for a reset is a visitor itself.
-        var callerCount = lease.HasTest ? 0 : 1;
+        var callerCount = test.IsReal ? 0 : 1;
         _hasOverlapped = visitors.Count > callerCount;
         if (!_hasOverlapped)
         {
@@ -92,7 +92,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         if (own.Count < items.Count)
         {
             var kept = string.Join(", ", items.Except(own));
-            lease.Test.Report($"kept {kept}, which {string.Join(" or ", visitors)} may have created meanwhile");
+            test.Report($"kept {kept}, which {string.Join(" or ", visitors)} may have created meanwhile");
         }
 
         return own;
@@ -130,13 +130,12 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
     private async Task ReportAsync(IReadOnlyList<Leftover> leftovers, TestEnd end, CancellationToken cancellationToken)
     {
         var notRemoved = await RemoveAsync(leftovers, cancellationToken).ConfigureAwait(false);
-        if (notRemoved.Count > 0 && !lease.TestBed.NeedsReplacement)
+        if (notRemoved.Count > 0 && !testBed.NeedsReplacement)
         {
-            lease.TestBed.MarkUnusable(
-                $"{lease.Test.Name} left items that could not be removed: {string.Join("; ", notRemoved)}");
+            testBed.MarkUnusable($"{test.Name} left items that could not be removed: {string.Join("; ", notRemoved)}");
         }
 
-        if (notRemoved.Count == 0 && lease.TestBed.Options.ChosenLeftovers is null)
+        if (notRemoved.Count == 0 && testBed.Options.ChosenLeftovers is null)
         {
             leftovers = [.. leftovers.Where(leftover => !BelongsToTest(leftover))];
             if (leftovers.Count == 0)
@@ -146,18 +145,18 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         }
 
         var advice = leftovers.Select(leftover => leftover.Check.Advice).OfType<string>().Distinct();
-        var problem = new TestLeftoversException(lease.Topology.Name, [.. leftovers.Select(item => item.ToString())], notRemoved, advice);
-        lease.Topology.Events.Append(new Note(problem.Message));
+        var problem = new TestLeftoversException(topology.Name, [.. leftovers.Select(item => item.ToString())], notRemoved, advice);
+        topology.Events.Append(new Note(problem.Message));
 
         // Beside a visitor, only the kit's methods show that an item is the test's.
         var mayBeOfVisitor = _hasOverlapped && !leftovers.Any(BelongsToTest);
-        if (lease.TestBed.Options.Leftovers == LeftoverMode.Fail && !mayBeOfVisitor)
+        if (testBed.Options.Leftovers == LeftoverMode.Fail && !mayBeOfVisitor)
         {
             end.Problems.Add(problem);
         }
         else
         {
-            lease.Run.WriteOutput(problem.Message);
+            test.Run.WriteOutput(problem.Message);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailureData;
 using Armadillo.Testing.Records;
+using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.Runs;
@@ -10,7 +11,8 @@ namespace Armadillo.Testing.Runs;
 /// Fails a test that has an isolated resource, and changes a main database, which no reset follows. Only a test that has read the
 /// address of that database pays for a comparison of the rows. For other tests, and for the schema, the traced commands are the evidence.
 /// </summary>
-internal sealed partial class MainDatabaseCheck(TopologyLease lease) : TestStep
+internal sealed partial class MainDatabaseCheck(TestBed testBed, Topology topology, LeasedTest test, StepCleanup cleanup, bool isIsolated)
+    : TestStep
 {
     private readonly Dictionary<Instance, Watch> _watches = [];
 
@@ -22,7 +24,7 @@ internal sealed partial class MainDatabaseCheck(TopologyLease lease) : TestStep
         {
             if (!_watches.TryGetValue(server, out watch))
             {
-                var (reader, listVisitors) = (createReader(), lease.Topology.Parts.Use.Visitors.Watch());
+                var (reader, listVisitors) = (createReader(), topology.Parts.Use.Visitors.Watch());
                 watch = _watches[server] = new Watch(server, reader, listVisitors, Task.Run(() => TryReadAsync(reader, new())));
             }
         }
@@ -38,7 +40,7 @@ internal sealed partial class MainDatabaseCheck(TopologyLease lease) : TestStep
             watches = [.. _watches.Values];
         }
 
-        foreach (var watch in watches.Where(_ => lease.Cleanup.CanGoOn))
+        foreach (var watch in watches.Where(_ => cleanup.CanGoOn))
         {
             // The set-up of another class may have written beside the test.
             if (await FindChangedTableAsync(watch).ConfigureAwait(false) is not { } table || watch.ListVisitors().Count > 0)
@@ -63,21 +65,21 @@ internal sealed partial class MainDatabaseCheck(TopologyLease lease) : TestStep
 
     private void Fail(TestEnd end, string change)
     {
-        lease.TestBed.RequestReplacement($"{lease.Test.Name} has changed the main database");
+        testBed.RequestReplacement($"{test.Name} has changed the main database");
         end.Problems.Add(new InvalidOperationException($"{change}, which parallel tests share. "
             + "Use the ConnectionString of the test's own database instead of the fixture's, or put [ExclusiveAccess] on the class."));
     }
 
     private ServerRequest? FindChangingCommand(List<Watch> watches)
     {
-        var log = lease.Topology.Parts.Requests;
-        if (!lease.IsIsolated || lease.SharesData || log.MainDatabases.IsEmpty)
+        var log = topology.Parts.Requests;
+        if (!isIsolated || testBed.SharesData || log.MainDatabases.IsEmpty)
         {
             return null;
         }
 
         return log.Requests
-            .Where(request => request is { HasFailed: false, Database: not null } && ReferenceEquals(request.Test, lease.Run.Test))
+            .Where(request => request is { HasFailed: false, Database: not null } && ReferenceEquals(request.Test, test.Run.Test))
             .Where(request => log.MainDatabases.GetValueOrDefault(request.Instance) == request.Database)
             .FirstOrDefault(request => SchemaStatement().IsMatch(request.Text) || IsUnwatchedWrite(request));
 
@@ -101,12 +103,12 @@ internal sealed partial class MainDatabaseCheck(TopologyLease lease) : TestStep
         LibraryWork.EnterPolling();
         try
         {
-            var deadline = lease.Topology.Parts.Deadlines.After(SnapshotRead.Timeout);
+            var deadline = topology.Parts.Deadlines.After(SnapshotRead.Timeout);
             return await new SnapshotRead(reader, deadline) { Counterpart = counterpart }.RunAsync().ConfigureAwait(false);
         }
         catch (Exception e)
         {
-            lease.Test.Report($"the main database could not be checked for writes: {e.GetFirstLine()}");
+            test.Report($"the main database could not be checked for writes: {e.GetFirstLine()}");
             return null;
         }
     }

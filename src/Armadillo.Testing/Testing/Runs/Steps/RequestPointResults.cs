@@ -1,3 +1,4 @@
+using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
@@ -8,27 +9,28 @@ namespace Armadillo.Testing.Runs;
 /// Clears the failure points that a test has set at requests, and fails it for those that acted too seldom or could not. Those of its
 /// fixture and its set-ups are turned off until the next test.
 /// </summary>
-internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
+internal sealed class RequestPointResults(Topology topology, BaselineStore baselines, LeasedTest test, StepCleanup cleanup, bool isShared)
+    : RestoringStep
 {
     public override async Task RestoreAsync(TestEnd end)
     {
         // Not as a part of the cleanup, which is omitted after a crash.
-        var points = lease.Topology.Parts.Host.RequestPoints.All.Where(BelongsToLease).ToList();
+        var points = topology.Parts.Host.RequestPoints.All.Where(BelongsToLease).ToList();
         await Task.WhenAll(points.Select(point => point.StopAsync())).ConfigureAwait(false);
-        if (!lease.IsShared)
+        if (!isShared)
         {
             foreach (var point in points.Where(point => point.HasInterruptedInstance))
             {
-                await lease.Cleanup.RunAsync(end, $"clearing the {point}", token => StopApplicationsAsync(point, token))
+                await cleanup.RunAsync(end, $"clearing the {point}", token => StopApplicationsAsync(point, token))
                     .ConfigureAwait(false);
             }
         }
 
-        Report(points, end, lease.Run, mayHaveMissed: lease.Cleanup.Crash is not null);
-        if (lease.HasTest && end.Outcome == TestOutcome.Passed && lease.Cleanup.Crash is null)
+        Report(points, end, test.Run, mayHaveMissed: cleanup.Crash is not null);
+        if (test.IsReal && end.Outcome == TestOutcome.Passed && cleanup.Crash is null)
         {
-            var token = lease.Run.CancellationToken;
-            var doubts = await Task.WhenAll(points.Select(point => PointDoubts.FindByControlAsync(point, lease.Topology, token)))
+            var token = test.CancellationToken;
+            var doubts = await Task.WhenAll(points.Select(point => PointDoubts.FindByControlAsync(point, topology, token)))
                 .ConfigureAwait(false);
             foreach (var (point, doubt) in points.Zip(doubts))
             {
@@ -85,20 +87,20 @@ internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
     {
         if (point.IsHeld)
         {
-            return point.IsOn && !lease.IsShared;
+            return point.IsOn && !isShared;
         }
 
-        return point.Test is null || !lease.HasTest ? !lease.IsShared : point.Test == lease.Run;
+        return point.Test is null || !test.IsReal ? !isShared : point.Test == test.Run;
     }
 
     /// <summary>They would repeat the interrupted request during the reset or the next test. The cleanup starts them again.</summary>
     private async Task StopApplicationsAsync(RequestFailurePoint point, CancellationToken cancellationToken)
     {
-        var servers = lease.Topology.Instances.Where(instance => point.Scope.Servers.Contains(instance.Parts.FailurePoints)).ToList();
-        foreach (var application in lease.Baseline!.GetApplications().Intersect(Dependents.Find(lease.Topology, servers)))
+        var servers = topology.Instances.Where(instance => point.Scope.Servers.Contains(instance.Parts.FailurePoints)).ToList();
+        foreach (var application in baselines.GetActive(topology).GetApplications().Intersect(Dependents.Find(topology, servers)))
         {
             await application.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
-            lease.Test.WriteLine($"{application.Name} stopped, because the {point} still held a request");
+            test.WriteLine($"{application.Name} stopped, because the {point} still held a request");
         }
     }
 }

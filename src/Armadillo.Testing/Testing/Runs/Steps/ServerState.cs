@@ -1,14 +1,16 @@
+using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Events;
 using Armadillo.Testing.Faults;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Lets the next test find the servers as this one has found them: which there are, which run, which faults they have.</summary>
-internal sealed class ServerState(TopologyLease lease) : RestoringStep
+internal sealed class ServerState(TestBed testBed, Topology topology, LeasedTest test, StepCleanup cleanup) : RestoringStep
 {
     private readonly List<InstanceStopResult> _uncleanRemovals = [];
     private int _eventCount;
@@ -17,33 +19,36 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
     private IReadOnlyList<Instance> _runningInstances = [];
     private IReadOnlyList<Fault> _faults = [];
 
-    private Topology Topology => lease.Topology;
+    private TopologyBaseline Baseline => testBed.Baselines.GetActive(topology);
 
-    private IEnumerable<ITestCleanup> Cleanups => lease.TestBed.Services.GetServices<ITestCleanup>();
+    private IEnumerable<ITestCleanup> Cleanups => testBed.Services.GetServices<ITestCleanup>();
 
     public override Task BeginAsync()
     {
-        _eventCount = Topology.Events.Events.Count;
-        _instances = [.. Topology.Instances];
+        _eventCount = topology.Events.Events.Count;
+        _instances = [.. topology.Instances];
         _plans = [.. _instances.Select(instance => instance.Plan)];
         _runningInstances = [.. _instances.Where(instance => instance.State == InstanceState.Running)];
-        _faults = Topology.Faults.Active;
+        _faults = topology.Faults.Active;
         return Task.CompletedTask;
     }
 
     public override async Task RestoreAsync(TestEnd end)
     {
-        if (lease.TestBed.IsStopping)
+        if (testBed.IsStopping)
         {
             return;
         }
 
-        await lease.Cleanup.RunAsync(end, "the recovery of the servers", RestoreServersAsync).ConfigureAwait(false);
-        if (_uncleanRemovals.Count > 0 && lease.Cleanup.Crash is null)
+        await cleanup.RunAsync(end, "the recovery of the servers", RestoreServersAsync).ConfigureAwait(false);
+        if (_uncleanRemovals.Count > 0 && cleanup.Crash is null)
         {
             // The end of the fixture reports only the servers that are still there.
-            var stop = new TopologyStopResult(_uncleanRemovals, [], Topology.Workspace.Directory) { KeepReason = Topology.Workspace.KeepReason };
-            end.Problems.Add(new TopologyStopException(Topology.Name, stop));
+            var stop = new TopologyStopResult(_uncleanRemovals, [], topology.Workspace.Directory)
+            {
+                KeepReason = topology.Workspace.KeepReason,
+            };
+            end.Problems.Add(new TopologyStopException(topology.Name, stop));
         }
     }
 
@@ -51,21 +56,21 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
     {
         // Links and suspended instances first, because nothing else could get an answer; stopped instances last, because their
         // start may need what is undone before.
-        var actions = await LinkCleanup.RunAsync(lease, _faults, cancellationToken).ConfigureAwait(false);
-        foreach (var fault in Topology.Faults.Active.Except(_faults).Where(fault => fault.Applied is FullDiskFault))
+        var actions = await new LinkCleanup(topology, Baseline).RunAsync(_faults, cancellationToken).ConfigureAwait(false);
+        foreach (var fault in topology.Faults.Active.Except(_faults).Where(fault => fault.Applied is FullDiskFault))
         {
             await fault.Applied.HealAsync(cancellationToken).ConfigureAwait(false);
             actions.Add(fault.ToString());
         }
 
-        foreach (var instance in Topology.Instances.Except(_instances).ToList())
+        foreach (var instance in topology.Instances.Except(_instances).ToList())
         {
             instance.Parts.Run?.MayLeave = true;
-            await Task.WhenAll(Cleanups.Select(cleanup => cleanup.PrepareInstanceRemovalAsync(instance, cancellationToken)))
+            await Task.WhenAll(Cleanups.Select(kit => kit.PrepareInstanceRemovalAsync(instance, cancellationToken)))
                 .ConfigureAwait(false);
-            var stop = await Topology.RemoveInstanceAsync(instance, cancellationToken).ConfigureAwait(false);
+            var stop = await topology.RemoveInstanceAsync(instance, cancellationToken).ConfigureAwait(false);
             actions.Add($"{instance.Name} removed");
-            if (!stop.IsClean && Topology.Parts.Crashes.Unexpected.All(crash => crash.Instance != instance.Name))
+            if (!stop.IsClean && topology.Parts.Crashes.Unexpected.All(crash => crash.Instance != instance.Name))
             {
                 _uncleanRemovals.Add(stop);
             }
@@ -77,16 +82,17 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
             actions.Add($"{instance.Name} resumed");
         }
 
-        foreach (var cleanup in Cleanups)
+        foreach (var kit in Cleanups)
         {
-            actions.AddRange(await cleanup.UndoAsync(cancellationToken).ConfigureAwait(false));
+            actions.AddRange(await kit.UndoAsync(cancellationToken).ConfigureAwait(false));
         }
 
         // Not earlier, because a kit undoes a restart with other options.
         RequestReplacementIfChanged();
         var stoppedInstances = _runningInstances
-            .Except(lease.Baseline!.GetApplications())
-            .Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted && Topology.Instances.Contains(instance))
+            .Except(Baseline.GetApplications())
+            .Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted)
+            .Where(topology.Instances.Contains)
             .ToList();
         await Task.WhenAll(stoppedInstances.Select(async instance =>
         {
@@ -101,26 +107,26 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
             return;
         }
 
-        if (!lease.TestBed.NeedsReplacement)
+        if (!testBed.NeedsReplacement)
         {
             await WaitUntilRecoveredAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        Topology.Events.Append(new Note($"cleaned up: {string.Join(", ", actions)}"));
-        lease.Test.WriteLine($"cleaned up after the test: {string.Join(", ", actions)}");
+        topology.Events.Append(new Note($"cleaned up: {string.Join(", ", actions)}"));
+        test.WriteLine($"cleaned up after the test: {string.Join(", ", actions)}");
     }
 
     private void RequestReplacementIfChanged()
     {
         foreach (var (instance, plan) in _instances.Zip(_plans))
         {
-            if (!Topology.Instances.Contains(instance))
+            if (!topology.Instances.Contains(instance))
             {
-                lease.TestBed.RequestReplacement($"{instance.Name} was removed");
+                testBed.RequestReplacement($"{instance.Name} was removed");
             }
             else if (!HasSameCommand(instance.Plan, plan))
             {
-                lease.TestBed.RequestReplacement($"{instance.Name} runs with another executable or other options than its spec");
+                testBed.RequestReplacement($"{instance.Name} runs with another executable or other options than its spec");
             }
         }
     }
@@ -131,28 +137,28 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
     /// </summary>
     private async Task WaitUntilRecoveredFromTestAsync(CancellationToken cancellationToken)
     {
-        if (lease.TestBed.NeedsReplacement || !Topology.Events.Events.Skip(_eventCount).Any(IsDisturbance))
+        if (testBed.NeedsReplacement || !topology.Events.Events.Skip(_eventCount).Any(IsDisturbance))
         {
             return;
         }
 
-        using var limit = Deadline.After(lease.CleanupTimeout / 2, Topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
+        using var limit = Deadline.After(testBed.CleanupTimeout / 2, topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
         try
         {
             await WaitUntilRecoveredAsync(limit.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
         {
-            lease.TestBed.RequestReplacement("it has not recovered from that test");
-            lease.Test.WriteLine($"has not recovered from this test; the next one gets a fresh topology: {e.Message}");
+            testBed.RequestReplacement("it has not recovered from that test");
+            test.WriteLine($"has not recovered from this test; the next one gets a fresh topology: {e.Message}");
         }
     }
 
     private async Task WaitUntilRecoveredAsync(CancellationToken cancellationToken)
     {
-        foreach (var cleanup in Cleanups)
+        foreach (var kit in Cleanups)
         {
-            await cleanup.WaitUntilRecoveredAsync(cancellationToken).ConfigureAwait(false);
+            await kit.WaitUntilRecoveredAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

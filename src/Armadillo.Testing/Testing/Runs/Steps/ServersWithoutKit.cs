@@ -2,24 +2,22 @@ using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Deals with what a restart means for a server that no kit looks after: lost data and dead pooled connections.</summary>
-internal sealed class ServersWithoutKit(TopologyLease lease) : RestoringStep
+internal sealed class ServersWithoutKit(TestBed testBed, Topology topology, LeasedTest test, StepCleanup cleanup) : RestoringStep
 {
     private Dictionary<Instance, object?> _runs = [];
 
     public override Task BeginAsync()
     {
-        if (lease.Baseline is { } baseline)
-        {
-            var ofKits = baseline.Servers.Where(server => server is not (CallbackBaseline or DataDirectoryBaseline));
-            _runs = lease.Topology.Instances.Except(ofKits.Select(server => server.Instance))
-                .Where(instance => instance.State == InstanceState.Running)
-                .ToDictionary(instance => instance, instance => instance.GetLastRun());
-        }
-
+        var baseline = testBed.Baselines.GetActive(topology);
+        var ofKits = baseline.Servers.Where(server => server is not (CallbackBaseline or DataDirectoryBaseline));
+        _runs = topology.Instances.Except(ofKits.Select(server => server.Instance))
+            .Where(instance => instance.State == InstanceState.Running)
+            .ToDictionary(instance => instance, instance => instance.GetLastRun());
         return Task.CompletedTask;
     }
 
@@ -29,7 +27,7 @@ internal sealed class ServersWithoutKit(TopologyLease lease) : RestoringStep
         {
             if (server.Plan.CallbackServer?.Current.Verify is { } verify)
             {
-                await lease.Cleanup.RunAsync(end, $"the check of {server.Name}", token => VerifyAsync(server, verify, end, token))
+                await cleanup.RunAsync(end, $"the check of {server.Name}", token => VerifyAsync(server, verify, end, token))
                     .ConfigureAwait(false);
             }
 
@@ -44,7 +42,7 @@ internal sealed class ServersWithoutKit(TopologyLease lease) : RestoringStep
 
     private void CloseConnections(Instance server)
     {
-        if (server.Endpoint is { } endpoint && !Dependents.IsApplication(lease.Topology, server))
+        if (server.Endpoint is { } endpoint && !Dependents.IsApplication(topology, server))
         {
             ConnectionPools.Clear([endpoint.Port, server.ClientEndpoint?.Port ?? endpoint.Port]);
         }
@@ -58,7 +56,7 @@ internal sealed class ServersWithoutKit(TopologyLease lease) : RestoringStep
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            end.Problems.Add(new TestCleanupException(lease.Topology.Name, lease.Topology.HideSecrets(e.Message), e));
+            end.Problems.Add(new TestCleanupException(topology.Name, topology.HideSecrets(e.Message), e));
 
             // Not through the instance, which refuses to stop a server without a Stop callback.
             await server.Parts.Stop.RunAsync(cancellationToken).ConfigureAwait(false);
@@ -69,17 +67,17 @@ internal sealed class ServersWithoutKit(TopologyLease lease) : RestoringStep
     private void ReplaceIfDataIsLost(Instance server)
     {
         var started = server.Plan.CallbackServer?.Current;
-        var losesFixtureData = started is { Remove: null, Release: null } && lease.TestBed.HasFixtureData;
-        var canBeReplaced = lease.TestBed.CanBeReplaced && !lease.Topology.Activity.Hosts.Any();
+        var losesFixtureData = started is { Remove: null, Release: null } && testBed.HasFixtureData;
+        var canBeReplaced = testBed.CanBeReplaced && !topology.Activity.Hosts.Any();
         if (started is { LosesDataOnRestart: true } || (losesFixtureData && canBeReplaced))
         {
             var reason = $"{server.Name} was restarted, and may have lost its data";
-            lease.TestBed.RequestReplacement(reason);
-            lease.Test.Report($"the next test gets a fresh topology: {reason}");
+            testBed.RequestReplacement(reason);
+            test.Report($"the next test gets a fresh topology: {reason}");
         }
         else if (losesFixtureData)
         {
-            lease.Test.Report($"{server.Name} was restarted, and has lost whatever OnStartedAsync gave it, because this topology cannot be "
+            test.Report($"{server.Name} was restarted, and has lost whatever OnStartedAsync gave it, because this topology cannot be "
                 + "replaced by a fresh one. Set it up in its start callback instead.");
         }
     }

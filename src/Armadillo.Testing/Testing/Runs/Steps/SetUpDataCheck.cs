@@ -1,27 +1,28 @@
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Runs;
 
 /// <summary>Fails a test if the data of its own set-ups is missing, or if the servers hold that of another class.</summary>
-internal sealed class SetUpDataCheck(TopologyLease lease) : TestStep
+internal sealed class SetUpDataCheck(TestBed testBed, Topology topology, SetUp? ofClass, LeasedTest test) : TestStep
 {
-    private SetUpData Data => field ??= SetUpData.Of(lease.TestBed);
+    private SetUpData Data => field ??= SetUpData.Of(testBed);
 
     /// <summary>The set-ups whose data the test must find: that of its class, and those of its collection or namespace.</summary>
-    private IReadOnlyList<SetUp> SetUps => lease.SetUp?.Chain ?? [];
+    private IReadOnlyList<SetUp> SetUps => ofClass?.Chain ?? [];
 
-    private IEnumerable<SetUpLease> SetUpLeases => SetUps.Select(setUp => setUp.Servers.Find(lease.TestBed)).OfType<SetUpLease>();
+    private IEnumerable<SetUpLease> SetUpLeases => SetUps.Select(setUp => setUp.Servers.Find(testBed)).OfType<SetUpLease>();
 
     public override Task BeginAsync()
     {
-        if (lease.SharesData)
+        if (testBed.SharesData)
         {
             return Task.CompletedTask;
         }
 
         foreach (var note in Data.TakeNotes())
         {
-            lease.Test.Report(note);
+            test.Report(note);
         }
 
         if (!Data.IsInUse)
@@ -31,7 +32,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease) : TestStep
 
         if ((FindLostData() ?? FindForeignData()) is { } problem)
         {
-            throw SetUpAdvice.Refuse(lease.Topology.HideSecrets(problem));
+            throw SetUpAdvice.Refuse(topology.HideSecrets(problem));
         }
 
         if (SetUps.Select(setUp => setUp.OnceCalls.FindUncalledWork()).FirstOrDefault(problem => problem is not null) is { } uncalled)
@@ -44,11 +45,11 @@ internal sealed class SetUpDataCheck(TopologyLease lease) : TestStep
 
     public override Task ExamineAsync(TestEnd end)
     {
-        if (end.Outcome == TestOutcome.Failed && !lease.SharesData)
+        if (end.Outcome == TestOutcome.Failed && !testBed.SharesData)
         {
             foreach (var doubt in ListDoubts())
             {
-                lease.WarnOnce(doubt);
+                test.WarnOnce(doubt);
             }
         }
 
@@ -63,7 +64,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease) : TestStep
             return SetUpAdvice.NotSaved(failed.Owner, failed.Failure!);
         }
 
-        if (SetUpLeases.FirstOrDefault(own => own.HasProvenWrites && own.Baseline!.Topology != lease.Topology) is { } replaced)
+        if (SetUpLeases.FirstOrDefault(own => own.HasProvenWrites && own.Baseline!.Topology != topology) is { } replaced)
         {
             return SetUpAdvice.Replaced(replaced.Owner, replaced.Baseline!.Topology);
         }
@@ -72,7 +73,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease) : TestStep
     }
 
     /// <summary>Finds data of another class that cannot be kept away from the test.</summary>
-    private string? FindForeignData() => SetUpDoubts.FindOtherWriters(lease.TestBed, lease.SetUp)
+    private string? FindForeignData() => SetUpDoubts.FindOtherWriters(testBed, ofClass)
         .Select(other => other.LeakedServer is { } server ? SetUpAdvice.Leaked(other.Owner, server) : null)
         .FirstOrDefault(problem => problem is not null);
 
@@ -80,7 +81,7 @@ internal sealed class SetUpDataCheck(TopologyLease lease) : TestStep
     [
         .. SetUpLeases.Select(own => own.Doubt).OfType<string>(),
         .. from setUp in SetUps
-           let replaced = setUp.FindEarlierTopology(lease.TestBed)
+           let replaced = setUp.FindEarlierTopology(testBed)
            where replaced is not null
            select SetUpAdvice.Replaced(setUp, replaced),
     ];

@@ -27,8 +27,8 @@ internal sealed class StepCleanup(TestBed testBed, Topology topology, LeasedTest
     }
 
     /// <summary>
-    /// Runs a part of the cleanup. After a crash, or when an earlier part has failed, the remaining parts are omitted, and the next test
-    /// gets a fresh topology or none.
+    /// Runs a part of the cleanup. After a crash, or when an earlier part has failed, the remaining parts are omitted. The next test
+    /// then gets a fresh topology or none, unless <c>CrashRecovery</c> resumes this cleanup.
     /// </summary>
     public async Task RunAsync(TestEnd end, string activity, Func<CancellationToken, Task> cleanUpAsync)
     {

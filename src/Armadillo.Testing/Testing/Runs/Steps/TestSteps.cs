@@ -1,3 +1,5 @@
+using Armadillo.Testing.Adapters;
+
 namespace Armadillo.Testing.Runs;
 
 /// <summary>
@@ -12,126 +14,172 @@ namespace Armadillo.Testing.Runs;
 /// Every step ends even if another has failed, but after a crash or a failed cleanup the steps skip their remaining work on the servers.
 /// </para>
 /// </remarks>
-internal static class TestSteps
+internal sealed class TestSteps
 {
     private static readonly TestStep _none = new NoStep();
 
-    /// <summary>Creates the steps of a lease. Each has the same place in every lease, so one that does not apply leaves a gap.</summary>
-    public static TestStep[] Create(TopologyLease lease)
+    /// <summary>Each step has the same place in every list, so one that does not apply leaves a gap.</summary>
+    private readonly TestStep[] _all;
+    private readonly bool _isForTest;
+    private int _begunCount;
+
+    /// <param name="request">The test bed, and how the test uses it.</param>
+    /// <param name="topology">The topology that the test bed has for this test.</param>
+    /// <param name="test">The name and the output of the test.</param>
+    /// <param name="cleanup">The time limit and the state of the cleanup.</param>
+    /// <param name="scope">Null without an adapter.</param>
+    /// <param name="arguments">Null when the test class has been created already.</param>
+    public TestSteps(
+        LeaseRequest request, Topology topology, LeasedTest test, StepCleanup cleanup, TestScope? scope, TestServices? arguments)
     {
-        var (testBed, topology, test, cleanup) = (lease.TestBed, lease.Topology, lease.Test, lease.Cleanup);
-        var (services, options, scope, isShared) = (testBed.Services, testBed.Options, lease.Scope, lease.IsShared);
-        var setUps = lease.SetUp?.Chain ?? [];
-        return
+        var (testBed, isShared) = request;
+        var (services, options) = (testBed.Services, testBed.Options);
+        var ofClass = scope?.Leases.SetUp;
+        var setUps = ofClass?.Chain ?? [];
+        _isForTest = test.IsReal;
+        Resources = new TestResources(testBed, topology, test, cleanup, request.IsIsolated) { Arguments = arguments };
+        Reset = new BaselineReset(testBed, topology, test, cleanup);
+        Leftovers = new Leftovers(testBed, topology, test, cleanup, isShared);
+        MainDatabaseCheck = new MainDatabaseCheck(testBed, topology, test, cleanup, request.IsIsolated);
+        var rows = new ChangedRows(testBed, topology, Resources, test, cleanup, isShared);
+        var endedConnections = new EndedConnections(topology, testBed.Disconnections, test, isShared);
+        _all =
         [
             new TestMark(testBed, topology, test, isShared),
-            new FailureReport(lease),
-            new SetUpDataCheck(lease),
+            new FailureReport(testBed, topology, rows, test, cleanup, isShared),
+            new FailurePause(testBed, topology, rows, test),
+            new SetUpDataCheck(testBed, topology, ofClass, test),
             IfAlone(new HeldPointsOff(topology.Parts.HeldFailurePoints, setUps, test, cleanup)),
-            options.WaitUntilQuiet ? IfAlone(new QuietServers(services, test)) : _none,
+            IfAlone(options.WaitUntilQuiet ? new QuietServers(services, test) : null),
             IfAlone(new KitStateCapture(testBed, test)),
             new UsageGrowth(testBed, topology, test, isShared),
             new ServerWarnings(topology, options, test),
             new CrashFailure(testBed, topology, test, cleanup, isShared),
             new FaultResults(testBed, topology.Parts.Faults, test, cleanup, isShared),
-            lease.ChangedRows.CompareServers,
-            new FailureHint(lease),
+            rows.CompareServers,
+            new FailureHint(testBed, topology, endedConnections, test, cleanup, isShared)
+            {
+                SetUp = ofClass,
+                IsIsolated = request.IsIsolated,
+            },
             new ForeignServerResults(topology, services, test),
             new ApplicationCrashes(topology),
-            new Leftovers(lease),
+            Leftovers,
             IfAlone(new LeaderState(testBed, topology, test, cleanup)),
-            scope?.Startups.CreateCheck(lease, scope) ?? _none,
-            IfAlone(new FixtureReset(lease)),
-            new BaselineReset(lease),
-            scope?.SavedAddresses.CreateCheck(lease) ?? _none,
-            lease.ChangedRows.ReadServers,
-            lease.EndedConnections,
-            testBed.SharesData ? _none : IfAlone(new RequestsOfTest(topology, test)),
+            IfAlone(scope?.Startups.CreateCheck(testBed, topology, scope, cleanup)),
+            IfAlone(new FixtureReset(testBed, topology, scope)),
+            IfAlone(Reset),
+            request.IsPrecaution ? scope!.SavedAddresses.CreateCheck(testBed, topology, test, cleanup, isShared) : _none,
+            rows.ReadServers,
+            endedConnections,
+            IfAlone(testBed.SharesData ? null : new RequestsOfTest(topology, test)),
             IfAlone(new ClientState(topology)),
-            lease.MainDatabaseCheck,
-            new TestResources(lease),
-            lease.ChangedRows.CompareResources,
-            IfAlone(new ServersWithoutKit(lease)),
-            IfAlone(new ServerState(lease)),
+            MainDatabaseCheck,
+            Resources,
+            rows.CompareResources,
+            IfAlone(new ServersWithoutKit(testBed, topology, test, cleanup)),
+            IfAlone(new ServerState(testBed, topology, test, cleanup)),
             IfAlone(new FailurePointResults(topology, test, cleanup)),
-            new RequestPointResults(lease),
+            new RequestPointResults(topology, testBed.Baselines, test, cleanup, isShared),
             new HeldPointsOn(testBed, topology, setUps, test, isShared),
         ];
 
-        TestStep IfAlone(TestStep step) => isShared ? _none : step;
+        TestStep IfAlone(TestStep? step) => isShared ? _none : step ?? _none;
     }
 
-    /// <summary>Begins the steps. After an exception, <see cref="EndAsync"/> ends those that have begun.</summary>
-    public static async Task BeginAsync(IReadOnlyList<TopologyLease> leases)
+    public TestResources Resources { get; }
+
+    /// <summary>It runs only for a test that has the topology to itself.</summary>
+    public BaselineReset Reset { get; }
+
+    public Leftovers Leftovers { get; }
+
+    public MainDatabaseCheck MainDatabaseCheck { get; }
+
+    public bool HasAnyBegun => _begunCount > 0;
+
+    public bool HaveAllBegun => _begunCount == _all.Length;
+
+    /// <summary>Begins the steps on all topologies. After an exception, <see cref="EndAsync"/> ends those that have begun.</summary>
+    public static async Task BeginAsync(IReadOnlyList<TestSteps> lists)
     {
-        for (var index = 0; index < CountSteps(leases); index++)
+        for (var index = 0; index < CountSteps(lists); index++)
         {
-            foreach (var lease in leases)
+            foreach (var list in lists)
             {
-                lease.BegunStepCount = index + 1;
-                if (lease.HasTest || lease.Steps[index] is RestoringStep)
+                list._begunCount = index + 1;
+                if (list._isForTest || list._all[index] is RestoringStep)
                 {
-                    await lease.Steps[index].BeginAsync().ConfigureAwait(false);
+                    await list._all[index].BeginAsync().ConfigureAwait(false);
                 }
             }
         }
     }
 
     /// <summary>Lets the steps look at the servers as the test has left them. Never throws.</summary>
-    public static async Task ExamineAsync(IReadOnlyList<TopologyLease> leases, TestEnd end)
+    public static async Task ExamineAsync(IReadOnlyList<TestSteps> lists, TestEnd end)
     {
-        foreach (var step in ListBegunFromBottom(leases))
+        foreach (var step in ListBegunFromBottom(lists))
         {
             await end.Problems.TryAsync(() => step.ExamineAsync(end)).ConfigureAwait(false);
         }
     }
 
     /// <summary>Ends the steps. Never throws.</summary>
-    public static async Task EndAsync(IReadOnlyList<TopologyLease> leases, TestEnd end)
+    public static async Task EndAsync(IReadOnlyList<TestSteps> lists, TestEnd end)
     {
-        foreach (var step in ListBegunFromBottom(leases))
+        foreach (var step in ListBegunFromBottom(lists))
         {
             await end.Problems.TryAsync(() => step.EndAsync(end)).ConfigureAwait(false);
         }
     }
 
     /// <summary>Runs the steps that restore state, and lets the test go on.</summary>
-    public static async Task RestoreAsync(TopologyLease lease, TestEnd end)
+    public async Task RestoreAsync(TestEnd end)
     {
-        foreach (var step in ListBegunFromBottom([lease]).OfType<RestoringStep>())
+        foreach (var step in ListBegunFromBottom([this]).OfType<RestoringStep>())
         {
             await step.RestoreAsync(end).ConfigureAwait(false);
         }
     }
 
     /// <summary>Runs the cleanup that a crash has prevented at the end of the test.</summary>
-    public static async Task ResumeCleanupAsync(TopologyLease lease, TestEnd end)
+    public async Task ResumeCleanupAsync(TestEnd end)
     {
         // The failure points of a set-up stay off until the next test.
-        foreach (var step in ListBegunFromBottom([lease]).Where(step => step is not HeldPointsOff))
+        foreach (var step in ListBegunFromBottom([this]).Where(step => step is not HeldPointsOff))
         {
             if (step is RestoringStep restoring)
             {
                 await restoring.RestoreAsync(end).ConfigureAwait(false);
             }
-            else if (step is TestResources resources)
+            else if (step == Resources)
             {
-                await resources.EndAsync(end).ConfigureAwait(false);
+                await Resources.EndAsync(end).ConfigureAwait(false);
             }
         }
     }
 
-    private static int CountSteps(IReadOnlyList<TopologyLease> leases) => leases.Count == 0 ? 0 : leases[0].Steps.Count;
-
-    private static IEnumerable<TestStep> ListBegunFromBottom(IReadOnlyList<TopologyLease> leases)
+    /// <summary>Makes the cleanup keep what a set-up has saved since the steps began.</summary>
+    public async Task FollowBaselineAsync()
     {
-        for (var index = CountSteps(leases) - 1; index >= 0; index--)
+        foreach (var step in _all.Where(step => step == Leftovers || step == Reset))
         {
-            foreach (var lease in leases.Reverse())
+            await step.BeginAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static int CountSteps(IReadOnlyList<TestSteps> lists) => lists.Count == 0 ? 0 : lists[0]._all.Length;
+
+    private static IEnumerable<TestStep> ListBegunFromBottom(IReadOnlyList<TestSteps> lists)
+    {
+        for (var index = CountSteps(lists) - 1; index >= 0; index--)
+        {
+            foreach (var list in lists.Reverse())
             {
-                if (index < lease.BegunStepCount)
+                if (index < list._begunCount)
                 {
-                    yield return lease.Steps[index];
+                    yield return list._all[index];
                 }
             }
         }

@@ -68,17 +68,17 @@ internal sealed class CrashRecovery
         var leases = _interrupted.Where(entry => entry.Crash == crash).Select(entry => entry.Lease).ToList();
         Forget();
         await baseline.Reset.StartInterruptedServersAsync(cancellationToken).ConfigureAwait(false);
-        if (leases is [{ IsShared: false } lease] && lease.BegunStepCount == lease.Steps.Count)
+        if (leases is [{ IsShared: false } lease] && lease.Steps.HaveAllBegun)
         {
             // They would repeat the interrupted work during the reset, which starts them again.
             await Task.WhenAll(baseline.GetApplications().Select(instance => instance.Parts.Stop.KillIfRunningAsync(cancellationToken)))
                 .ConfigureAwait(false);
-            await lease.ResumeCleanupAsync(new RecoveryRun(lease.Run.Test, data, cancellationToken)).ConfigureAwait(false);
+            await lease.ResumeCleanupAsync(new RecoveryRun(lease.Test.Run.Test, data, cancellationToken)).ConfigureAwait(false);
             return;
         }
 
         await RestartAsync(testBed, baseline, cancellationToken).ConfigureAwait(false);
-        await Task.WhenAll(leases.Select(other => other.ReleaseResourcesAsync(TestOutcome.Failed)))
+        await Task.WhenAll(leases.Select(other => other.Steps.Resources.ReleaseAsync(TestOutcome.Failed)))
             .WaitAsync(testBed.CleanupTimeout, testBed.Topology.Parts.Services.Time, cancellationToken).ConfigureAwait(false);
         await data.RestoreActiveAsync(testBed, cancellationToken).ConfigureAwait(false);
     }

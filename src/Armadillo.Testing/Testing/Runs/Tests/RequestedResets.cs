@@ -3,7 +3,6 @@ using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.TestBeds;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Runs;
 
@@ -29,7 +28,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     /// <summary>Whether a reset has something to return to.</summary>
     public bool HasBaseline => _lease is not null || Baseline.State != BaselineState.Missing;
 
-    private BaselineStore Store => testBed.Services.GetRequiredService<BaselineStore>();
+    private BaselineStore Store => testBed.Baselines;
 
     private TopologyBaseline Baseline => Store.Get(testBed.Topology);
 
@@ -141,13 +140,13 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         testBed.ForbidReplacement($"Fresh servers would lack what {fixture}.CaptureBaselineAsync has captured.");
 
     private TopologyLease CreateLease(CancellationToken cancellationToken) =>
-        new(testBed, new ConsoleRun(fixture, cancellationToken), isShared: false, scope: null);
+        new(new LeaseRequest(testBed, IsShared: false), new ConsoleRun(fixture, cancellationToken), scope: null, arguments: null);
 
     private async Task BeginAsync(CancellationToken cancellationToken)
     {
         _lease = null;
         var lease = CreateLease(cancellationToken);
-        await TestSteps.BeginAsync([lease]).ConfigureAwait(false);
+        await TestSteps.BeginAsync([lease.Steps]).ConfigureAwait(false);
         _lease = lease;
         _baselineOfLease = lease.Baseline;
         _testCount = testBed.TestCount;

@@ -62,7 +62,8 @@ internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
     }
 
     /// <summary>Returns the step that notices other drivers, on servers that the test has got only because it might use them.</summary>
-    public TestStep CreateCheck(TopologyLease lease) => new Check(this, lease);
+    public TestStep CreateCheck(TestBed testBed, Topology topology, LeasedTest leased, StepCleanup cleanup, bool isShared) =>
+        new Check(this, testBed, topology, leased, cleanup, isShared);
 
     public void Report(TestEnd end)
     {
@@ -77,7 +78,8 @@ internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
     private bool IsDeclared(TestBed testBed) => test.Leases.Find(testBed) is { IsPrecaution: false }
         || run.Fixtures.Any(fixture => fixture.TestBed == testBed && (test.Has(fixture) || fixture.Owners.Includes(test)));
 
-    private sealed class Check(SavedAddresses addresses, TopologyLease lease) : TestStep
+    private sealed class Check(
+        SavedAddresses addresses, TestBed testBed, Topology topology, LeasedTest test, StepCleanup cleanup, bool isShared) : TestStep
     {
         private List<ApplicationHost> _hosts = [];
         private int _requestCount;
@@ -86,40 +88,41 @@ internal sealed class SavedAddresses(AssemblyRun run, TestScope test)
 
         public override async Task BeginAsync()
         {
-            if (!lease.IsPrecaution || lease.Baseline is not { } baseline)
+            if (isShared)
             {
                 return;
             }
 
-            _hosts = [.. lease.Topology.Activity.Hosts];
+            var baseline = testBed.Baselines.GetActive(topology);
+            _hosts = [.. topology.Activity.Hosts];
             _requestCount = CountRequests();
-            _lastTracedRequest = lease.Topology.Parts.Requests.Count;
+            _lastTracedRequest = topology.Parts.Requests.Count;
 
             // An application may write without any test.
             if (_hosts.Count == 0 && baseline.GetApplications().Count == 0)
             {
-                _watch = await ChangeWatch.BeginAsync(baseline, lease.Run.CancellationToken).ConfigureAwait(false);
+                _watch = await ChangeWatch.BeginAsync(baseline, test.CancellationToken).ConfigureAwait(false);
             }
         }
 
         public override async Task ExamineAsync(TestEnd end)
         {
-            if (!lease.IsPrecaution || !lease.Cleanup.CanGoOn || addresses.IsDeclared(lease.TestBed))
+            if (!cleanup.CanGoOn || addresses.IsDeclared(testBed))
             {
                 return;
             }
 
             var changes = _watch is null ? [] : await _watch.FindChangesAsync(CancellationToken.None).ConfigureAwait(false);
-            if ((changes.Exists(change => change.IsProven) && !HasOtherSender(lease.Run.Test)) || CountRequests() > _requestCount)
+            if ((changes.Exists(change => change.IsProven) && !HasOtherSender()) || CountRequests() > _requestCount)
             {
-                addresses._usedFixture = lease.TestBed.FixtureName;
+                addresses._usedFixture = testBed.FixtureName;
                 addresses.Report(end);
             }
         }
 
         /// <summary>The test that has started the fixture may also have left a task running, which goes on writing.</summary>
-        private bool HasOtherSender(TestIdentity test) => lease.Topology.Parts.Requests.Requests
-            .Any(request => request.Number > _lastTracedRequest && !request.IsOwn && request.Test != test);
+        private bool HasOtherSender() => topology.Parts.Requests.Requests
+            .Any(request => request.Number > _lastTracedRequest && !request.IsOwn && request.Test != test.Run.Test);
 
         private int CountRequests() => _hosts.Sum(host => host.RequestCount);
     }

@@ -30,7 +30,14 @@ internal sealed class ServerTurns(LeaseQueue queue, object test)
 
             var turn = queue.GetTurn(server.Handle);
             var group = server.Reset is null || request.IsShared || request.TestBed.SharesData ? AccessLock.Sharers : request.TestBed;
-            if (!await queue.TryEnterAsync(test, turn, canYield, EnterAsync, cancellationToken).ConfigureAwait(false))
+            using var wait = new LockWait(test, turn, canYield, cancellationToken);
+            var entering = turn.EnterWithGroupAsync(group, wait.Token);
+            if (!entering.IsCompleted)
+            {
+                beforeWait();
+            }
+
+            if (!await queue.WatchAsync(wait, entering).ConfigureAwait(false))
             {
                 return false;
             }
@@ -38,17 +45,6 @@ internal sealed class ServerTurns(LeaseQueue queue, object test)
             lock (_lock)
             {
                 _held.Add(turn);
-            }
-
-            Task EnterAsync(CancellationToken token)
-            {
-                var entering = turn.EnterWithGroupAsync(group, token);
-                if (!entering.IsCompleted)
-                {
-                    beforeWait();
-                }
-
-                return entering;
             }
         }
 

@@ -80,6 +80,9 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, TestScope test)
         }
     }
 
+    /// <summary>Begins the steps on the topologies that are known at the start.</summary>
+    public Task BeginStepsAsync() => TestSteps.BeginAsync([.. All.Select(lease => lease.Steps)]);
+
     /// <summary>Returns a task that completes when the test has a topology and its steps have begun.</summary>
     /// <param name="request">The topology.</param>
     /// <param name="isPrivate">Whether no other test can reach the fixture.</param>
@@ -124,8 +127,8 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, TestScope test)
         if (Find(testBed) is { } lease)
         {
             var end = new TestEnd(TestOutcome.Passed, failure: null);
-            await TestSteps.ExamineAsync([lease], end).ConfigureAwait(false);
-            await TestSteps.EndAsync([lease], end).ConfigureAwait(false);
+            await TestSteps.ExamineAsync([lease.Steps], end).ConfigureAwait(false);
+            await TestSteps.EndAsync([lease.Steps], end).ConfigureAwait(false);
             Release([lease], end.Outcome);
             lock (_lock)
             {
@@ -150,12 +153,13 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, TestScope test)
         // The code that asked for a lease has got the exception of a failed beginning.
         await Task.WhenAll(firstUses).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var leases = All;
+        List<TestSteps> steps = [.. leases.Select(lease => lease.Steps)];
         if (hasRun)
         {
-            await TestSteps.ExamineAsync(leases, end).ConfigureAwait(false);
+            await TestSteps.ExamineAsync(steps, end).ConfigureAwait(false);
         }
 
-        await TestSteps.EndAsync(leases, end).ConfigureAwait(false);
+        await TestSteps.EndAsync(steps, end).ConfigureAwait(false);
         Release(leases, end.Outcome);
         Turns.LeaveAll();
         if (_firstUseLock is { IsCompletedSuccessfully: true } entered && await entered.ConfigureAwait(false))
@@ -181,7 +185,7 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, TestScope test)
                 + "Ask for all fixtures in the constructor of the test class; then tests get them in the same order.");
         }
 
-        await TestSteps.BeginAsync([lease]).ConfigureAwait(false);
+        await TestSteps.BeginAsync([lease.Steps]).ConfigureAwait(false);
     }
 
     /// <summary>A test that would deadlock on this lock goes on without it.</summary>
@@ -189,14 +193,13 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, TestScope test)
     {
         lock (_lock)
         {
-            return _firstUseLock ??= queue.TryEnterAsync(
-                this, queue.FirstUse, canYield: true, token => queue.FirstUse.EnterAsync(isShared: false, token), run.CancellationToken);
+            return _firstUseLock ??= queue.TryEnterAloneAsync(this, queue.FirstUse, run.CancellationToken);
         }
     }
 
     private async Task<TopologyLease?> TryAcquireAsync(LeaseRequest request, TestServices? arguments)
     {
-        var (testBed, isShared) = request;
+        var testBed = request.TestBed;
         var canYield = arguments is not null;
         var turn = Turns.TryEnterAsync(request, canYield, beforeWait: () => SetUp?.Servers.PrepareTest([]), run.CancellationToken);
         if (!await turn.ConfigureAwait(false))
@@ -205,21 +208,14 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, TestScope test)
         }
 
         var recovery = CrashRecovery.Of(testBed);
-        var hasEntered = await queue.TryEnterAsync(
-            this, testBed.Access, canYield, token => EnterAsync(request, token), run.CancellationToken)
-            .ConfigureAwait(false);
-        if (!hasEntered)
+        using var wait = new LockWait(this, testBed.Access, canYield, run.CancellationToken);
+        var entering = EnterAsync(request, wait.Token);
+        if (!await queue.WatchAsync(wait, entering).ConfigureAwait(false))
         {
             return null;
         }
 
-        var lease = new TopologyLease(testBed, run, isShared, test)
-        {
-            Recovery = recovery,
-            Arguments = arguments,
-            IsIsolated = request.IsIsolated,
-            IsPrecaution = request.IsPrecaution,
-        };
+        var lease = new TopologyLease(request, run, test, arguments) { Recovery = recovery };
         testBed.Reports.AddTest(run);
         lock (_lock)
         {
@@ -257,7 +253,7 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, TestScope test)
                 _leases.Remove(lease);
             }
 
-            if (lease.Cleanup.Crash is not null && lease.BegunStepCount > 0)
+            if (lease.Cleanup.Crash is not null && lease.Steps.HasAnyBegun)
             {
                 lease.Recovery?.Add(lease);
             }
@@ -271,16 +267,4 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, TestScope test)
             }
         }
     }
-}
-
-/// <summary>A topology that a test needs.</summary>
-/// <param name="TestBed">The topology.</param>
-/// <param name="IsShared">Whether other tests may use it at the same time.</param>
-internal sealed record LeaseRequest(TestBed TestBed, bool IsShared)
-{
-    /// <inheritdoc cref="TopologyLease.IsIsolated"/>
-    public bool IsIsolated { get; init; }
-
-    /// <inheritdoc cref="TopologyLease.IsPrecaution"/>
-    public bool IsPrecaution { get; init; }
 }

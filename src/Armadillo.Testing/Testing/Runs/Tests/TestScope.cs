@@ -160,8 +160,9 @@ public sealed class TestScope
     }
 
     /// <summary>
-    /// Waits for the body of the test. When an instance crashes and the test does not accept that within a second, the test is
-    /// cancelled; when it has not ended five seconds later, it is abandoned. So is a body that ignores the framework's cancellation.
+    /// Waits for the body of the test. When an instance crashes and the test does not accept that within a second, this calls
+    /// <paramref name="cancel"/>, and abandons a body that has not ended five seconds later. The same goes for a body that ignores the
+    /// framework's cancellation.
     /// </summary>
     /// <param name="body">The body.</param>
     /// <param name="cancel">Cancels the test as the framework does after its timeout.</param>
@@ -255,7 +256,7 @@ public sealed class TestScope
             await scope.Leases.AcquireAsync(requests, scope._services).ConfigureAwait(false);
             await scope.CheckAsync(requirements).ConfigureAwait(false);
             scope._services.ThrowIfResourceIsAmbiguous(requests.Select(request => request.TestBed));
-            await TestSteps.BeginAsync(scope.Leases.All).ConfigureAwait(false);
+            await scope.Leases.BeginStepsAsync().ConfigureAwait(false);
             if (scope.Leases.SetUp is { } ofClass)
             {
                 assemblyRun.SetUps.Skipped.ThrowIfSkipped(ofClass, [.. scope.Leases.Declared.Select(lease => lease.TestBed)]);
@@ -358,7 +359,7 @@ public sealed class TestScope
         Task<object> creation;
         using (ExecutionContext.IsFlowSuppressed() ? (AsyncFlowControl?)null : ExecutionContext.SuppressFlow())
         {
-            creation = Task.Run(() => TestResources.CreateAsync(lease, factory));
+            creation = Task.Run(() => lease.Steps.Resources.CreateAsync(factory));
         }
 
         var resource = creation.GetAwaiter().GetResult();

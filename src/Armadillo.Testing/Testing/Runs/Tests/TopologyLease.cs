@@ -1,10 +1,8 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Diagnostics;
-using Armadillo.Testing.Events;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Runs;
 
@@ -12,89 +10,55 @@ namespace Armadillo.Testing.Runs;
 /// <remarks>It is created when the test has entered the test bed, which may have replaced the topology for it.</remarks>
 internal sealed class TopologyLease
 {
-    private int _releasedResourceCount;
+    private readonly LeaseRequest _request;
 
-    public TopologyLease(TestBed testBed, ITestRun run, bool isShared, TestScope? scope)
+    /// <param name="request">What the test has asked for.</param>
+    /// <param name="run">The test.</param>
+    /// <param name="scope">Null for code that asks for resets without an adapter.</param>
+    /// <param name="arguments">What the test class asks for; null when it has been created already.</param>
+    public TopologyLease(LeaseRequest request, ITestRun run, TestScope? scope, TestServices? arguments)
     {
-        Scope = scope;
-        TestBed = testBed;
-        Topology = testBed.Topology;
-        Test = new LeasedTest(Topology, run);
-        Cleanup = new StepCleanup(testBed, Topology, Test);
-        IsShared = isShared;
-        ChangedRows = new ChangedRows(this);
-        EndedConnections = new EndedConnections(Topology, testBed.Disconnections, Test, isShared);
-        MainDatabaseCheck = new MainDatabaseCheck(this);
-        Steps = TestSteps.Create(this);
+        _request = request;
+        Topology = TestBed.Topology;
+        Test = new LeasedTest(Topology, run, TestBed.WarnOnce) { IsReal = scope is not null };
+        Cleanup = new StepCleanup(TestBed, Topology, Test);
+        Steps = new TestSteps(request, Topology, Test, Cleanup, scope, arguments);
     }
 
-    public TestBed TestBed { get; }
+    public TestBed TestBed => _request.TestBed;
 
     /// <summary>The topology of this test; the fixture may get another one later.</summary>
     public Topology Topology { get; }
 
     public LeasedTest Test { get; }
 
-    public ITestRun Run => Test.Run;
-
     public StepCleanup Cleanup { get; }
 
+    public TestSteps Steps { get; }
+
     /// <summary>Whether other tests may use the topology at the same time.</summary>
-    public bool IsShared { get; }
+    public bool IsShared => _request.IsShared;
 
-    /// <summary>Whether the test asks only for isolated resources, and so is shared with others even on servers that are reset.</summary>
-    public bool IsIsolated { get; init; }
+    /// <inheritdoc cref="LeaseRequest.IsIsolated"/>
+    public bool IsIsolated => _request.IsIsolated;
 
-    /// <summary>Whether the test has not declared the fixture, and has the servers only because it may know their address.</summary>
-    public bool IsPrecaution { get; init; }
+    /// <inheritdoc cref="LeaseRequest.IsPrecaution"/>
+    public bool IsPrecaution => _request.IsPrecaution;
 
     /// <inheritdoc cref="TestBed.SharesData"/>
     public bool SharesData => TestBed.SharesData;
 
-    /// <summary>False for the lease of code that asks for resets without an adapter. Nothing is judged then.</summary>
-    public bool HasTest => Scope is not null;
-
-    /// <summary>Null when the test class was created before the lease began.</summary>
-    public TestServices? Arguments { get; init; }
-
-    /// <summary>Null without a test.</summary>
-    public TestScope? Scope { get; }
-
-    /// <summary>The set-up of the test's class; null when the adapter knows none.</summary>
-    public SetUp? SetUp => Scope?.Leases.SetUp;
-
     /// <summary>Completes the cleanup of the test after a crash; null without an adapter.</summary>
     public CrashRecovery? Recovery { get; init; }
 
-    /// <summary>The isolated resources that the test has got.</summary>
-    public List<(ITestResourceFactory Factory, object Resource)> Resources { get; } = [];
-
-    public ChangedRows ChangedRows { get; }
-
-    public EndedConnections EndedConnections { get; }
-
-    public MainDatabaseCheck MainDatabaseCheck { get; }
+    /// <inheritdoc cref="TestResources.Created"/>
+    public IReadOnlyList<(ITestResourceFactory Factory, object Resource)> Resources => Steps.Resources.Created;
 
     /// <summary>How often code has asked for a reset since the lease began.</summary>
     public int ResetCount { get; private set; }
 
-    public IReadOnlyList<TestStep> Steps { get; }
-
-    public int BegunStepCount { get; set; }
-
     /// <summary>What the servers return to after the test; null when other tests use them at the same time.</summary>
-    public TopologyBaseline? Baseline => IsShared ? null : TestBed.Services.GetRequiredService<BaselineStore>().GetActive(Topology);
-
-    /// <inheritdoc cref="TestBed.CleanupTimeout"/>
-    public TimeSpan CleanupTimeout => TestBed.CleanupTimeout;
-
-    /// <summary>Adds a warning that belongs to no test to the timeline. The console shows it once in a run.</summary>
-    public void WarnOnce(string text)
-    {
-        text = Topology.HideSecrets(text);
-        Topology.Events.Append(new Note(text));
-        TestBed.WarnOnce?.Invoke($"[{Topology.Name}] warning: {text}");
-    }
+    public TopologyBaseline? Baseline => IsShared ? null : TestBed.Baselines.GetActive(Topology);
 
     /// <summary>Returns the servers to the state that they had when the lease began. The lease goes on.</summary>
     /// <exception cref="InstanceCrashedException">A server has crashed.</exception>
@@ -103,15 +67,10 @@ internal sealed class TopologyLease
     {
         Topology.Parts.Use.ThrowIfShared("A reset");
         var end = new TestEnd(TestOutcome.Passed, failure: null);
-        await TestSteps.RestoreAsync(this, end).ConfigureAwait(false);
+        await Steps.RestoreAsync(end).ConfigureAwait(false);
         ResetCount++;
         Cleanup.RestartClock();
-        if (Cleanup.Crash is { } crash)
-        {
-            throw new InstanceCrashedException(crash);
-        }
-
-        end.Problems.ThrowIfAny();
+        ThrowIfFailed(end);
     }
 
     /// <summary>Runs the cleanup that a crash has prevented, after the crash has been accepted.</summary>
@@ -128,36 +87,23 @@ internal sealed class TopologyLease
         Topology.Events.CurrentTest = run.Test.DisplayName;
         try
         {
-            await TestSteps.ResumeCleanupAsync(this, end).ConfigureAwait(false);
+            await Steps.ResumeCleanupAsync(end).ConfigureAwait(false);
         }
         finally
         {
             Topology.Events.CurrentTest = null;
         }
 
+        ThrowIfFailed(end);
+    }
+
+    private void ThrowIfFailed(TestEnd end)
+    {
         if (Cleanup.Crash is { } crash)
         {
             throw new InstanceCrashedException(crash);
         }
 
         end.Problems.ThrowIfAny();
-    }
-
-    /// <summary>Removes the isolated resources of the test, each only once.</summary>
-    public Task ReleaseResourcesAsync(TestOutcome outcome)
-    {
-        var remaining = Resources[_releasedResourceCount..];
-        _releasedResourceCount += remaining.Count;
-        return Task.WhenAll(
-            remaining.Select(async entry => await entry.Factory.ReleaseAsync(entry.Resource, outcome).ConfigureAwait(false)));
-    }
-
-    /// <summary>Makes the cleanup keep what a set-up has saved since the lease began.</summary>
-    public async Task FollowBaselineAsync()
-    {
-        foreach (var step in Steps.Where(step => step is Leftovers or BaselineReset))
-        {
-            await step.BeginAsync().ConfigureAwait(false);
-        }
     }
 }

@@ -10,7 +10,8 @@ internal sealed class JsonFileStream : IDisposable
     /// <summary>The header and the trailer of gzip.</summary>
     private const int MinGzipLength = 18;
 
-    private const int BlockLength = 16 * 1024;
+    /// <summary>It is small, because each test database reads all files again, and most have a few lines.</summary>
+    private const int BlockLength = 2048;
 
     private readonly StreamReader _reader;
     private readonly Encoder _encoder = Encoding.UTF8.GetEncoder();

@@ -32,8 +32,8 @@ internal sealed class ServerState
 
     public bool HasIndexes => _indexes.Count > 0;
 
-    /// <summary>One line for each thing. Passwords are only hashes.</summary>
-    public IEnumerable<string> Lines =>
+    /// <summary>One line for each thing. Passwords are only hashes. <see cref="ForgetReplicated"/> must come first.</summary>
+    public HashSet<string> Lines => field ??=
     [
         .. _settings.Select(setting => $"setting {setting.Key} = {(IsSecret(setting.Key) ? Hash(setting.Value) : setting.Value)}"),
         .. _users.Select(user => $"user {user.Key} {string.Join(' ', user.Value.Split(' ').Order(StringComparer.Ordinal))}"),
@@ -90,7 +90,8 @@ internal sealed class ServerState
     }
 
     /// <summary>Returns a line that only one of the two states has; null when they are the same.</summary>
-    public string? FindDifference(ServerState other) => other.Lines.Except(Lines).Concat(Lines.Except(other.Lines)).FirstOrDefault();
+    public string? FindDifference(ServerState other) =>
+        other.Lines.FirstOrDefault(line => !Lines.Contains(line)) ?? Lines.FirstOrDefault(line => !other.Lines.Contains(line));
 
     private static Dictionary<string, Reply> ToDictionary(Reply reply) =>
         (reply.Items ?? []).Chunk(2).DistinctBy(pair => pair[0].Text).ToDictionary(pair => pair[0].Text!, pair => pair[1]);

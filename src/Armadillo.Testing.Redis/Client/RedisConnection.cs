@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Globalization;
+using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Text;
 using Armadillo.Testing.ForeignServers;
@@ -9,8 +11,9 @@ namespace Armadillo.Testing.Redis.Protocol;
 internal sealed class RedisConnection : IDisposable
 {
     private readonly TcpClient _client = new() { NoDelay = true };
-    private readonly byte[] _byte = new byte[1];
-    private BufferedStream? _input;
+
+    /// <summary>It is never completed, which would take its buffer away from a read that is still running.</summary>
+    private PipeReader? _input;
 
     private RedisConnection()
     {
@@ -28,7 +31,7 @@ internal sealed class RedisConnection : IDisposable
         try
         {
             await KitSockets.ConnectAsync(connection._client, server.Endpoint, cancellationToken).ConfigureAwait(false);
-            connection._input = new BufferedStream(connection._client.GetStream());
+            connection._input = PipeReader.Create(connection._client.GetStream());
             if ((server.User ?? server.Password) is not null)
             {
                 Command login = server.User is null ? new("AUTH", server.Password!) : new("AUTH", server.User, server.Password ?? "");
@@ -63,11 +66,7 @@ internal sealed class RedisConnection : IDisposable
         return await ReadRepliesAsync(commands.Count, cancellationToken).ConfigureAwait(false);
     }
 
-    public void Dispose()
-    {
-        _input?.Dispose();
-        _client.Dispose();
-    }
+    public void Dispose() => _client.Dispose();
 
     private async Task<List<Reply>> ReadRepliesAsync(int count, CancellationToken cancellationToken)
     {
@@ -109,20 +108,30 @@ internal sealed class RedisConnection : IDisposable
         }
 
         var bytes = new byte[length];
-        await _input!.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
+        await _input!.AsStream(leaveOpen: true).ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
         await ReadLineAsync(cancellationToken).ConfigureAwait(false);
         return new Reply(bytes);
     }
 
-    private async Task<byte[]> ReadLineAsync(CancellationToken cancellationToken)
+    private async ValueTask<byte[]> ReadLineAsync(CancellationToken cancellationToken)
     {
-        var line = new List<byte>();
-        while (line is not [.., (byte)'\r', (byte)'\n'])
+        while (true)
         {
-            await _input!.ReadExactlyAsync(_byte, cancellationToken).ConfigureAwait(false);
-            line.Add(_byte[0]);
-        }
+            var received = await _input!.ReadAsync(cancellationToken).ConfigureAwait(false);
+            var reader = new SequenceReader<byte>(received.Buffer);
+            if (reader.TryReadTo(out ReadOnlySequence<byte> line, "\r\n"u8))
+            {
+                var bytes = line.ToArray();
+                _input.AdvanceTo(reader.Position);
+                return bytes;
+            }
 
-        return [.. line[..^2]];
+            if (received.IsCompleted)
+            {
+                throw new EndOfStreamException();
+            }
+
+            _input.AdvanceTo(received.Buffer.Start, received.Buffer.End);
+        }
     }
 }

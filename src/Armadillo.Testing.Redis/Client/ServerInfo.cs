@@ -7,8 +7,7 @@ internal sealed class ServerInfo(Reply reply)
 {
     private const string CommandPrefix = "cmdstat_";
 
-    private readonly Dictionary<string, string> _fields = reply.EnsureSuccess().Text!.Split("\r\n").Select(line => line.Split(':', 2))
-        .Where(parts => parts.Length == 2).DistinctBy(parts => parts[0]).ToDictionary(parts => parts[0], parts => parts[1]);
+    private readonly Dictionary<string, string> _fields = Parse(reply.EnsureSuccess().Text);
 
     public static Command Request { get; } = new("INFO", "all");
 
@@ -34,4 +33,19 @@ internal sealed class ServerInfo(Reply reply)
 
     /// <summary>Returns a text that changes with each call of a command.</summary>
     public string? GetCalls(string command) => this[CommandPrefix + command]?.Split(',')[0];
+
+    private static Dictionary<string, string> Parse(ReadOnlySpan<char> text)
+    {
+        var fields = new Dictionary<string, string>(capacity: 256);
+        foreach (var range in text.Split("\r\n"))
+        {
+            var line = text[range];
+            if (line.IndexOf(':') is >= 0 and var colon)
+            {
+                fields.TryAdd(line[..colon].ToString(), line[(colon + 1)..].ToString());
+            }
+        }
+
+        return fields;
+    }
 }

@@ -11,8 +11,6 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
 {
     private const string PolicyName = "armadillo-reset";
 
-    private static readonly TimeSpan _policyTimeout = TimeSpan.FromSeconds(2);
-
     private readonly Dictionary<Address, List<AmqpMessage>> _messages = [];
 
     /// <summary>
@@ -80,7 +78,8 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
             queues.RemoveAll(queue => queue is { IsStream: true } or { Ready: 0, Unacknowledged: 0 });
             emptyListings = queues.Count == 0 ? emptyListings + 1 : 0;
             var (isLate, isHeldTooLong) = (deadline.HasPassed, acknowledgementDeadline.HasPassed);
-            if (await TryPurgeAsync(queues.FindAll(queue => queue.Ready > 0), cancellationToken).ConfigureAwait(false) is { } reason)
+            var filled = queues.FindAll(queue => queue.Ready > 0);
+            if (await TryPurgeAsync(filled, policyTimeout: 2 * timeout, cancellationToken).ConfigureAwait(false) is { } reason)
             {
                 return reason;
             }
@@ -111,11 +110,11 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
         return null;
     }
 
-    private async Task<string?> TryPurgeAsync(List<QueueStatus> queues, CancellationToken cancellationToken)
+    private async Task<string?> TryPurgeAsync(List<QueueStatus> queues, TimeSpan policyTimeout, CancellationToken cancellationToken)
     {
         foreach (var queue in queues.Where(queue => queue.IsExclusive))
         {
-            if (!await TryEmptyExclusiveAsync(queue.Address, cancellationToken).ConfigureAwait(false))
+            if (!await TryEmptyExclusiveAsync(queue.Address, policyTimeout, cancellationToken).ConfigureAwait(false))
             {
                 return $"exclusive queue {queue.Address} could not be emptied";
             }
@@ -138,7 +137,7 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
         AmqpConnection.OpenAsync(server, api, virtualHost, cancellationToken);
 
     /// <summary>Only its own connection may purge an exclusive queue, but a policy that limits its length applies to it.</summary>
-    private async Task<bool> TryEmptyExclusiveAsync(Address queue, CancellationToken cancellationToken)
+    private async Task<bool> TryEmptyExclusiveAsync(Address queue, TimeSpan timeout, CancellationToken cancellationToken)
     {
         string[] path = ["operator-policies", queue.VirtualHost, PolicyName];
         var policy = new JsonObject
@@ -149,7 +148,7 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
             ["definition"] = new JsonObject { ["max-length"] = 0 },
         };
         await api.PutAsync(path, policy, cancellationToken).ConfigureAwait(false);
-        var queues = await QueuePolling.WaitAsync(server, api, IsEmpty, _policyTimeout, cancellationToken).ConfigureAwait(false);
+        var queues = await QueuePolling.WaitAsync(server, api, IsEmpty, timeout, cancellationToken).ConfigureAwait(false);
         await api.DeleteAsync(path, cancellationToken).ConfigureAwait(false);
         return IsEmpty(queues);
 

@@ -14,7 +14,7 @@ internal static class DatabaseDefaults
     public static JsonObject Of(OptionValues options) => new()
     {
         ["sharding"] = options.Flag("cluster.force-one-shard") ? OneShard : "",
-        ["replicationFactor"] = options.Number("cluster.default-replication-factor"),
+        ["replicationFactor"] = options.DefaultReplicationFactor,
         ["writeConcern"] = options.Number("cluster.write-concern"),
         ["replicationVersion"] = options.Text(Product.ReplicationVersionOption),
     };

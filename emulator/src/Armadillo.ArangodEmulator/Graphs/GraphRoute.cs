@@ -154,7 +154,7 @@ internal sealed class GraphRoute(ServerContext server) : DataRoute(server)
         return new JsonObject
         {
             ["numberOfShards"] = options.NumberAt("numberOfShards") ?? 1,
-            ["replicationFactor"] = options.NumberAt("replicationFactor") ?? Server.Options.Number("cluster.default-replication-factor"),
+            ["replicationFactor"] = options.NumberAt("replicationFactor") ?? Server.Options.DefaultReplicationFactor,
             ["minReplicationFactor"] = concern,
             ["writeConcern"] = concern,
             ["isSmart"] = false,

@@ -64,6 +64,10 @@ internal sealed class OptionValues(OptionTable table)
 
     public long Number(string name) => OptionNumbers.TryInteger(Text(name), out var value) ? (long)Math.Min(value, long.MaxValue) : 0;
 
+    /// <summary>Version 3.11 has the default 0, which stands for the minimum.</summary>
+    public long DefaultReplicationFactor =>
+        Number("cluster.default-replication-factor") is > 0 and var factor ? factor : Number("cluster.min-replication-factor");
+
     public double Double(string name) => double.Parse(Text(name), CultureInfo.InvariantCulture);
 
     public TimeSpan Seconds(string name) => TimeSpan.FromSeconds(Math.Min(Double(name), TimeSpan.MaxValue.TotalSeconds / 2));

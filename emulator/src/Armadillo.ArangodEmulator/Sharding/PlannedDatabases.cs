@@ -27,7 +27,7 @@ internal sealed class PlannedDatabases(ServerContext server) : IDatabases
             ["name"] = name,
             ["isSystem"] = name == Database.System,
             ["sharding"] = planned.TextAt("sharding") ?? "",
-            ["replicationFactor"] = planned.At("replicationFactor")?.ToJson() ?? server.Options.Number("cluster.default-replication-factor"),
+            ["replicationFactor"] = planned.At("replicationFactor")?.ToJson() ?? server.Options.DefaultReplicationFactor,
             ["writeConcern"] = planned.At("writeConcern")?.ToJson() ?? server.Options.Number("cluster.write-concern"),
             ["replicationVersion"] = planned.TextAt("replicationVersion") ?? "1",
             ["path"] = "",

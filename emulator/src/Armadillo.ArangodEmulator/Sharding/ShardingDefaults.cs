@@ -20,7 +20,7 @@ internal sealed record ShardingDefaults(bool OneShard, bool Satellite, long Repl
         return new ShardingDefaults(
             planned.TextAt("sharding") == DatabaseDefaults.OneShard,
             planned.TextAt("replicationFactor") == Everywhere,
-            planned.NumberAt("replicationFactor") ?? options.Number("cluster.default-replication-factor"),
+            planned.NumberAt("replicationFactor") ?? options.DefaultReplicationFactor,
             planned.NumberAt("writeConcern") ?? options.Number("cluster.write-concern"));
     }
 }

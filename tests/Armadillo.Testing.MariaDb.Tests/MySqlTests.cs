@@ -47,8 +47,9 @@ public class DumpedMySql : FurnishedMySql
 
 public sealed class ZurichMySql : FurnishedMySql
 {
+    /// <summary>Its guests create a trigger without the privilege SUPER.</summary>
     protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-        base.Configure(spec) with { Arguments = ["--default-time-zone=Europe/Zurich"] };
+        base.Configure(spec) with { Arguments = ["--default-time-zone=Europe/Zurich", "--log-bin-trust-function-creators=1"] };
 }
 
 /// <summary>Repeats what other classes show on MariaDB.</summary>

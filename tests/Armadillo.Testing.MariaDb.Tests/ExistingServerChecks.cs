@@ -146,7 +146,9 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
         var lines = (await dump.StandardOutput.ReadToEndAsync()).Split('\n');
         await dump.WaitForExitAsync();
         Assert.Equal(0, dump.ExitCode);
-        return [.. lines.Order(StringComparer.Ordinal)];
+
+        // MySQL's position in its binary log moves with every write, including those that are undone.
+        return [.. lines.Where(line => !line.Contains("GTID_PURGED", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
     }
 
     public sealed class Guest(MariaDbSpec guest) : MariaDbFixture

@@ -7,6 +7,7 @@ namespace Armadillo.ArangodEmulator.Server;
 /// <summary>Everything that ends the server on purpose: signals, the shutdown route, the agency.</summary>
 internal sealed class StopRequests : IDisposable
 {
+    private readonly Lock _lock = new();
     private readonly TaskCompletionSource _requested = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<PosixSignalRegistration> _registrations = [];
@@ -63,17 +64,24 @@ internal sealed class StopRequests : IDisposable
 
     public void Stop()
     {
-        if (_requested.TrySetResult())
+        // The shutdown runs on another thread, and may reach Dispose before this one has gone on.
+        lock (_lock)
         {
-            _state.Stopping = true;
-            _stopping.Cancel();
+            if (_requested.TrySetResult())
+            {
+                _state.Stopping = true;
+                _stopping.Cancel();
+            }
         }
     }
 
     public void Dispose()
     {
         _registrations.ForEach(static r => r.Dispose());
-        _stopping.Dispose();
+        lock (_lock)
+        {
+            _stopping.Dispose();
+        }
     }
 
     private void OnSignal(string name)

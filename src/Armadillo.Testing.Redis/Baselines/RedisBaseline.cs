@@ -130,7 +130,7 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
                 $"database {number}, key {key.First.Text}: {key.Second.Text} {key.Third.Text?.ReplaceLineEndings(" ")}").TrimEnd()));
         }
 
-        return [.. lines, .. (await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Lines];
+        return [.. lines, .. (await ServerState.ReadAsync(connection, expected: null, cancellationToken).ConfigureAwait(false)).Lines];
     }
 
     private async Task<string?> TryResetServerAsync(CancellationToken cancellationToken)
@@ -204,7 +204,7 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
 
     private async Task<ServerState> ReadStateAsync(RedisConnection connection, CancellationToken cancellationToken)
     {
-        var state = await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        var state = await ServerState.ReadAsync(connection, _state, cancellationToken).ConfigureAwait(false);
         if (_replication.IsReplica)
         {
             state.ForgetReplicated();

@@ -7,6 +7,7 @@ namespace Armadillo.Testing.Redis.Baselines;
 /// <summary>Everything that a server has besides its keys. What its version lacks is empty.</summary>
 internal sealed class ServerState
 {
+    private readonly Reply _replies;
     private readonly Dictionary<string, string> _settings;
 
     /// <summary>The rules of each user, as ACL LIST prints them.</summary>
@@ -20,6 +21,7 @@ internal sealed class ServerState
 
     private ServerState(IReadOnlyList<Reply> replies)
     {
+        _replies = new Reply(Items: replies);
         _settings = ToDictionary(replies[0]).ToDictionary(setting => setting.Key, setting => setting.Value.Text ?? "");
 
         // The rule "reset" adds this flag, which only states the default.
@@ -42,13 +44,15 @@ internal sealed class ServerState
         .. _indexes.Select(name => $"search index {name}"),
     ];
 
-    public static async Task<ServerState> ReadAsync(RedisConnection connection, CancellationToken cancellationToken)
+    /// <summary>Reads the state. If the server responds exactly as it did for <paramref name="expected"/>, that is the result.</summary>
+    public static async Task<ServerState> ReadAsync(RedisConnection connection, ServerState? expected, CancellationToken cancellationToken)
     {
         Command[] commands =
             [new("CONFIG", "GET", "*"), new("ACL", "LIST"), new("FUNCTION", "LIST", "WITHCODE"), new("MODULE", "LIST"), new("FT._LIST")];
         var replies = await connection.SendAsync(commands, cancellationToken).ConfigureAwait(false);
-        return new ServerState([.. replies.Select(reply =>
-            reply.Error?.StartsWith("ERR unknown command", StringComparison.Ordinal) == true ? new Reply() : reply.EnsureSuccess())]);
+        replies = [.. replies.Select(reply =>
+            reply.Error?.StartsWith("ERR unknown command", StringComparison.Ordinal) == true ? new Reply() : reply.EnsureSuccess())];
+        return expected?._replies.HasContentOf(new Reply(Items: replies)) is true ? expected : new ServerState(replies);
     }
 
     /// <summary>Leaves out the functions and indexes, which a replica gets from its primary.</summary>
@@ -90,8 +94,9 @@ internal sealed class ServerState
     }
 
     /// <summary>Returns a line that only one of the two states has; null when they are the same.</summary>
-    public string? FindDifference(ServerState other) =>
-        other.Lines.FirstOrDefault(line => !Lines.Contains(line)) ?? Lines.FirstOrDefault(line => !other.Lines.Contains(line));
+    public string? FindDifference(ServerState other) => other == this
+        ? null
+        : other.Lines.FirstOrDefault(line => !Lines.Contains(line)) ?? Lines.FirstOrDefault(line => !other.Lines.Contains(line));
 
     private static Dictionary<string, Reply> ToDictionary(Reply reply) =>
         (reply.Items ?? []).Chunk(2).DistinctBy(pair => pair[0].Text).ToDictionary(pair => pair[0].Text!, pair => pair[1]);

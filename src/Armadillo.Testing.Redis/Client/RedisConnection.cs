@@ -1,8 +1,5 @@
-using System.Buffers;
-using System.Globalization;
 using System.IO.Pipelines;
 using System.Net.Sockets;
-using System.Text;
 using Armadillo.Testing.ForeignServers;
 
 namespace Armadillo.Testing.Redis.Protocol;
@@ -11,6 +8,7 @@ namespace Armadillo.Testing.Redis.Protocol;
 internal sealed class RedisConnection : IDisposable
 {
     private readonly TcpClient _client = new() { NoDelay = true };
+    private readonly ReplyParser _parser = new();
 
     /// <summary>It is never completed, which would take its buffer away from a read that is still running.</summary>
     private PipeReader? _input;
@@ -63,15 +61,8 @@ internal sealed class RedisConnection : IDisposable
 
         request.Position = 0;
         await request.CopyToAsync(_client.GetStream(), cancellationToken).ConfigureAwait(false);
-        return await ReadRepliesAsync(commands.Count, cancellationToken).ConfigureAwait(false);
-    }
-
-    public void Dispose() => _client.Dispose();
-
-    private async Task<List<Reply>> ReadRepliesAsync(int count, CancellationToken cancellationToken)
-    {
-        var replies = new List<Reply>(count);
-        while (replies.Count < count)
+        var replies = new List<Reply>(commands.Count);
+        while (replies.Count < commands.Count)
         {
             replies.Add(await ReadReplyAsync(cancellationToken).ConfigureAwait(false));
         }
@@ -79,51 +70,17 @@ internal sealed class RedisConnection : IDisposable
         return replies;
     }
 
-    /// <summary>Reads the next reply, or a pushed message. Of RESP 3, it knows what HELLO and tracking need.</summary>
-    public async Task<Reply> ReadReplyAsync(CancellationToken cancellationToken)
-    {
-        var line = await ReadLineAsync(cancellationToken).ConfigureAwait(false);
-        var (type, rest) = ((char)line[0], line[1..]);
-        if (type == '_')
-        {
-            return new Reply();
-        }
-
-        if (type is not ('$' or '*' or '>' or '%'))
-        {
-            return type == '-' ? new Reply(Error: Encoding.UTF8.GetString(rest)) : new Reply(rest);
-        }
-
-        var length = int.Parse(rest, CultureInfo.InvariantCulture);
-        if (length < 0)
-        {
-            return new Reply();
-        }
-
-        if (type != '$')
-        {
-            // A map has a key and a value for each entry.
-            var count = type == '%' ? 2 * length : length;
-            return new Reply(Items: await ReadRepliesAsync(count, cancellationToken).ConfigureAwait(false));
-        }
-
-        var bytes = new byte[length];
-        await _input!.AsStream(leaveOpen: true).ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
-        await ReadLineAsync(cancellationToken).ConfigureAwait(false);
-        return new Reply(bytes);
-    }
-
-    private async ValueTask<byte[]> ReadLineAsync(CancellationToken cancellationToken)
+    /// <summary>Reads the next reply, or a pushed message.</summary>
+    public async ValueTask<Reply> ReadReplyAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
             var received = await _input!.ReadAsync(cancellationToken).ConfigureAwait(false);
-            var reader = new SequenceReader<byte>(received.Buffer);
-            if (reader.TryReadTo(out ReadOnlySequence<byte> line, "\r\n"u8))
+            var rest = received.Buffer;
+            if (_parser.Read(ref rest) is { } reply)
             {
-                var bytes = line.ToArray();
-                _input.AdvanceTo(reader.Position);
-                return bytes;
+                _input.AdvanceTo(rest.Start);
+                return reply;
             }
 
             if (received.IsCompleted)
@@ -131,7 +88,9 @@ internal sealed class RedisConnection : IDisposable
                 throw new EndOfStreamException();
             }
 
-            _input.AdvanceTo(received.Buffer.Start, received.Buffer.End);
+            _input.AdvanceTo(rest.Start, rest.End);
         }
     }
+
+    public void Dispose() => _client.Dispose();
 }

@@ -16,6 +16,25 @@ internal sealed record Reply(byte[]? Bytes = null, IReadOnlyList<Reply>? Items =
 
     public long Number => long.Parse(Bytes, CultureInfo.InvariantCulture);
 
+    /// <summary>Returns whether another reply has the same content.</summary>
+    public bool HasContentOf(Reply other)
+    {
+        if (Error != other.Error || Items?.Count != other.Items?.Count || Bytes?.Length != other.Bytes?.Length)
+        {
+            return false;
+        }
+
+        for (var index = 0; index < Items?.Count; index++)
+        {
+            if (!Items[index].HasContentOf(other.Items![index]))
+            {
+                return false;
+            }
+        }
+
+        return Bytes.AsSpan().SequenceEqual(other.Bytes);
+    }
+
     /// <summary>Returns this reply if neither it nor one of its elements is an error.</summary>
     /// <exception cref="InvalidOperationException">Redis refused the command.</exception>
     public Reply EnsureSuccess()

@@ -20,7 +20,8 @@ internal sealed class WalReader
     /// <summary>Returns the end of the log, including what is not flushed.</summary>
     public const string EndQuery = "SELECT pg_current_wal_insert_lsn()::text";
 
-    private const string IsRowRecord = "resource_manager IN ('Heap', 'Heap2') AND record_type ~ 'INSERT|UPDATE|DELETE'";
+    /// <summary>A regular expression would take half as long as the reading itself.</summary>
+    private const string IsRowRecord = "resource_manager IN ('Heap', 'Heap2') AND record_type LIKE ANY ('{%INSERT%,%UPDATE%,%DELETE%}')";
 
     private readonly SuperuserClient _client;
     private readonly HashSet<long> _ownTransactions = [];
@@ -201,10 +202,10 @@ internal sealed class WalReader
                 + $"unnest('{{{string.Join(',', change.Blocks.DefaultIfEmpty())}}}'::bigint[])")));
 
         // An update names the old and the new block. Most records of a large write name the same blocks as the one before.
-        // The function refuses an empty range, but is not called with a null.
+        // The function refuses an empty range, but is not called with a null. Its result goes to a file beyond work_mem.
         var sql = $"""
             WITH flushed AS MATERIALIZED (
-                SELECT lsn FROM coalesce(nullif($2, '')::pg_lsn, pg_current_wal_insert_lsn()) lsn
+                SELECT lsn, set_config('work_mem', '32MB', true) FROM coalesce(nullif($2, '')::pg_lsn, pg_current_wal_insert_lsn()) lsn
                 WHERE $2 <> '' OR lsn <= pg_current_wal_flush_lsn())
             SELECT lsn::text, written.* FROM flushed LEFT JOIN LATERAL (
                 SELECT database::oid, file::oid, xid, string_agg(DISTINCT block::text, ' '),

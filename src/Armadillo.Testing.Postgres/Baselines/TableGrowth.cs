@@ -24,26 +24,63 @@ internal sealed class TableGrowth
             .ToDictionary();
 
     /// <summary>Compacts the tables that are above their limits, unless they are in use.</summary>
-    /// <returns>Those that may have new files.</returns>
+    /// <returns>Those that have got new files.</returns>
     public async Task<List<Relation>> CompactAsync(
-        NpgsqlConnection connection, List<Relation> tables, Dictionary<uint, RelationStorage> storage, CancellationToken cancellationToken)
+        NpgsqlConnection connection, List<Relation> tables, Dictionary<uint, RelationStorage> storage, WalReader wal,
+        CancellationToken cancellationToken)
     {
         var grown = tables.FindAll(table => _limits.TryGetValue(table.Id, out var limit)
             && (storage[table.Id].RowBytes > limit.Rows || storage[table.Id].TotalBytes > limit.Total));
+        List<Relation> compacted = [];
+        uint? next = null;
         foreach (var table in grown)
         {
-            try
+            var before = next ?? await ReadNextTransactionAsync(connection, cancellationToken).ConfigureAwait(false);
+            var hasRun = await TryVacuumAsync(connection, table, cancellationToken).ConfigureAwait(false);
+            next = await ReadNextTransactionAsync(connection, cancellationToken).ConfigureAwait(false);
+            if (!hasRun)
             {
-                // Unlike TRUNCATE, it keeps the rows that open transactions see; unlike a plain VACUUM, it leaves no gaps.
-                await connection.ExecuteAsync([$"VACUUM (FULL, SKIP_LOCKED) {table.Name}"], cancellationToken).ConfigureAwait(false);
+                continue;
             }
-            catch (PostgresException)
+
+            compacted.Add(table);
+
+            // VACUUM does not name its transaction, so that is only known if there was no other. Otherwise the next reset reads catalogs.
+            if (next == before + 1)
             {
-                // For example an index on a function that needs a search path. The rows are right all the same.
-                _limits.Remove(table.Id);
+                wal.Ignore(before);
             }
         }
 
-        return grown;
+        return compacted;
+    }
+
+    /// <summary>Returns the ID that the next writing transaction will get. The age of the first ID tells it without using one.</summary>
+    private static async Task<uint> ReadNextTransactionAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
+        (await connection.QueryAsync("SELECT age('3'::xid)", row => unchecked((uint)row.GetInt32(0) + 3), cancellationToken)
+            .ConfigureAwait(false))[0];
+
+    private async Task<bool> TryVacuumAsync(NpgsqlConnection connection, Relation table, CancellationToken cancellationToken)
+    {
+        // VERBOSE reports on a table only when it has the lock, and no setting hides that report.
+        var hasReported = false;
+        void OnNotice(object sender, NpgsqlNoticeEventArgs e) => hasReported |= e.Notice.InvariantSeverity == "INFO";
+        connection.Notice += OnNotice;
+        try
+        {
+            // Unlike TRUNCATE, it keeps the rows that open transactions see; unlike a plain VACUUM, it leaves no gaps.
+            await connection.ExecuteAsync([$"VACUUM (FULL, SKIP_LOCKED, VERBOSE) {table.Name}"], cancellationToken).ConfigureAwait(false);
+            return hasReported;
+        }
+        catch (PostgresException)
+        {
+            // For example an index on a function that needs a search path. The rows are right all the same.
+            _limits.Remove(table.Id);
+            return false;
+        }
+        finally
+        {
+            connection.Notice -= OnNotice;
+        }
     }
 }

@@ -102,6 +102,8 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         Slow("create a server", "CREATE SERVER s{n} FOREIGN DATA WRAPPER mysql OPTIONS (HOST '127.0.0.1')"),
         Slow("install a plugin", "INSTALL SONAME 'ha_blackhole'"),
         Slow("set a global variable", "SET GLOBAL max_connections = 400, GLOBAL sql_mode = 'ANSI'"),
+        Slow("set a variable that no session has", "SET GLOBAL innodb_max_dirty_pages_pct = 89.5"),
+        Slow("set only the default of sessions", "SET GLOBAL long_query_time = 0.200001"),
         Slow("create a key cache", "SET GLOBAL hot.key_buffer_size = 131072"),
         Slow("configure replication", "CHANGE MASTER TO MASTER_HOST = '127.0.0.1'"),
         Slow("collect statistics", "ANALYZE TABLE customers PERSISTENT FOR ALL"),

@@ -29,6 +29,7 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
 
     public static async Task<Definitions> ReadAsync(SqlSession session, CancellationToken cancellationToken)
     {
+        // A trigger is in the database of its table. Only a condition on the latter keeps MariaDB from opening all other databases.
         var isMySql = session.Product.IsMySql;
         var rows = await session.QueryAsync(
             $"""
@@ -39,7 +40,7 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
                 FROM information_schema.views WHERE {session.Covers("table_schema")};
             SELECT concat('trigger ', trigger_schema, '.', trigger_name), event_object_table, event_manipulation, action_timing,
                 action_order, action_statement, sql_mode, definer, character_set_client, collation_connection, database_collation
-                FROM information_schema.triggers WHERE {session.Covers("trigger_schema")}
+                FROM information_schema.triggers WHERE {session.Covers("event_object_schema")}
             """,
             cancellationToken).ConfigureAwait(false);
         if (isMySql || session.OnlyDatabase is not null)

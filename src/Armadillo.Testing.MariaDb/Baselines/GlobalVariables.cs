@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
+using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Baselines;
 
@@ -14,42 +15,66 @@ internal sealed class GlobalVariables
     public const string MySqlQuery =
         "SHOW GLOBAL VARIABLES WHERE variable_name NOT IN ('gtid_executed', 'gtid_owned', 'gtid_purged', 'init_file')";
 
-    private static readonly string[] _mariaDbQueries =
-    [
-        "SELECT variable_name, variable_value FROM information_schema.global_variables",
-        """
+    private const string KeyCachesQuery = """
         SELECT concat(key_cache_name, '.KEY_BUFFER_SIZE'), full_size FROM information_schema.key_caches
         WHERE key_cache_name <> 'default' AND segment_number IS NULL
-        """,
-    ];
+        """;
+
+    /// <summary>With the other queries of its round trip, it fits into 16 KB, which no <c>max_allowed_packet</c> forbids.</summary>
+    private const int MaxQueryLength = 15_000;
 
     private readonly Product _product;
     private readonly HashSet<string> _settings;
     private readonly HashSet<string> _nulls;
     private Dictionary<string, string> _values = [];
 
+    /// <summary>The result of <see cref="Queries"/> at the baseline, if that has all values in one text.</summary>
+    private List<string[]>? _summary;
+
     private GlobalVariables(Product product, List<string[]> settings)
     {
         _product = product;
         _settings = [.. settings.Select(row => row[0])];
         _nulls = [.. settings.Where(row => row[1] == "1").Select(row => row[0])];
+        Queries = GetListQueries(product);
     }
 
-    public static string[] GetQueries(Product product) => product.IsMySql ? [MySqlQuery] : _mariaDbQueries;
+    /// <summary>The queries whose rows <see cref="DescribeChangeAsync"/> needs.</summary>
+    public string[] Queries { get; private set; }
 
     public static async Task<GlobalVariables> CaptureAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        const string Settings = $"SELECT variable_name, global_value IS NULL FROM information_schema.system_variables WHERE {IsSetting}";
-        var variables = new GlobalVariables(
-            session.Product, session.Product.IsMySql ? [] : await session.QueryAsync(Settings, cancellationToken).ConfigureAwait(false));
+        const string Settings =
+            $"SELECT variable_name, global_value IS NULL, variable_scope FROM information_schema.system_variables WHERE {IsSetting}";
+        var settings = session.Product.IsMySql ? [] : await session.QueryAsync(Settings, cancellationToken).ConfigureAwait(false);
+        var variables = new GlobalVariables(session.Product, settings);
         variables._values = variables.Parse(await ReadAsync(session, cancellationToken).ConfigureAwait(false));
+        if (!session.Product.IsMySql)
+        {
+            await variables.SummarizeAsync(session, settings, cancellationToken).ConfigureAwait(false);
+        }
+
         return variables;
     }
 
     /// <summary>Names a variable that has another value now; <see langword="null"/> when none has.</summary>
-    /// <param name="rows">The rows of <see cref="GetQueries"/>.</param>
-    public string? DescribeChange(List<string[]> rows) =>
-        FindChanged(rows) is [var name, ..] ? $"the global variable {name.ToLowerInvariant()} was changed" : null;
+    /// <param name="session">The connection of the reset.</param>
+    /// <param name="rows">The rows of <see cref="Queries"/>.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task<string?> DescribeChangeAsync(SqlSession session, List<string[]> rows, CancellationToken cancellationToken)
+    {
+        if (_summary is not null)
+        {
+            if (rows.SelectMany(row => row).SequenceEqual(_summary.SelectMany(row => row), StringComparer.Ordinal))
+            {
+                return null;
+            }
+
+            rows = await ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        }
+
+        return FindChanged(rows) is [var name, ..] ? $"the global variable {name.ToLowerInvariant()} was changed" : null;
+    }
 
     /// <summary>Repeats each <c>SET GLOBAL</c> from before the baseline, which a restart has forgotten.</summary>
     public async Task RestoreAsync(SqlSession session, CancellationToken cancellationToken)
@@ -65,8 +90,35 @@ internal sealed class GlobalVariables
         }
     }
 
+    private static string[] GetListQueries(Product product) =>
+        product.IsMySql ? [MySqlQuery] : ["SELECT variable_name, variable_value FROM information_schema.global_variables", KeyCachesQuery];
+
     private static Task<List<string[]>> ReadAsync(SqlSession session, CancellationToken cancellationToken) =>
-        session.QueryAsync(string.Join(';', GetQueries(session.Product)), cancellationToken);
+        session.QueryAsync(string.Join(';', GetListQueries(session.Product)), cancellationToken);
+
+    /// <summary>MariaDB's list copies 12 KB for each variable, so asking for the values by name takes less than half the time.</summary>
+    private async Task SummarizeAsync(SqlSession session, List<string[]> settings, CancellationToken cancellationToken)
+    {
+        var names = settings.Select(row => row[2] == "GLOBAL" ? $"@@{row[0]}" : $"@@global.{row[0]}");
+        string[] queries = [$"SELECT json_array({string.Join(',', names)})", KeyCachesQuery];
+        if (queries[0].Length > MaxQueryLength)
+        {
+            return;
+        }
+
+        try
+        {
+            // A result that exceeds max_allowed_packet is NULL.
+            if (await session.QueryAsync(string.Join(';', queries), cancellationToken).ConfigureAwait(false) is [[not ""], ..] summary)
+            {
+                (Queries, _summary) = (queries, summary);
+            }
+        }
+        catch (MySqlException)
+        {
+            // The variable of a plugin may refuse to be read by its name. The list has it.
+        }
+    }
 
     private List<string> FindChanged(List<string[]> rows)
     {

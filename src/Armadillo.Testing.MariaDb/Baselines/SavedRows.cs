@@ -12,6 +12,9 @@ internal sealed class SavedRows(
     ILookup<TableName, TableName> cascades,
     ILookup<TableName, SavedTrigger> triggers)
 {
+    /// <summary>A statement keeps all its tables open.</summary>
+    private const int TablesPerQuery = 50;
+
     public IEnumerable<SavedTable> Tables => tables.Values;
 
     /// <summary>The tables and sequences that the reset leaves alone.</summary>
@@ -70,10 +73,12 @@ internal sealed class SavedRows(
 
         // Other engines empty a table without visiting its rows when a DELETE has no condition.
         var filled = Tables.Where(saved => saved.Table is { IsTransactional: false, IsSequence: false } && saved.Rows.Count > 0).ToList();
-        var emptied = await session.QueryAsync(
-            string.Concat(filled.Select(saved => $"SELECT count(*) = 0 FROM {saved.Table.AllRows};")) + "DO 0",
-            cancellationToken).ConfigureAwait(false);
-        names.AddRange(filled.Where((_, index) => emptied[index][0] == "1").Select(saved => saved.Table.Name));
+        foreach (var some in filled.Chunk(TablesPerQuery))
+        {
+            var counts = string.Join(", ", some.Select(saved => $"(SELECT count(*) FROM {saved.Table.AllRows})"));
+            var row = (await session.QueryAsync($"SELECT {counts}", cancellationToken).ConfigureAwait(false))[0];
+            names.AddRange(some.Where((_, index) => row[index] == "0").Select(saved => saved.Table.Name));
+        }
 
         // A write to a MERGE table is counted for it, and not for the table that stores the row.
         var hasMergeTable = names.Exists(name => FindIncludingExcluded(name)?.Engine is "MRG_MyISAM" or "MRG_MYISAM");

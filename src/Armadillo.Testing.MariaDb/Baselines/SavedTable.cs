@@ -169,6 +169,12 @@ internal sealed class SavedTable(Table table, IReadOnlyCollection<Row> rows, boo
 
     private async Task<TableChange?> FindChangeAsync(SqlSession session, CancellationToken cancellationToken)
     {
+        if (rows.Count == 0)
+        {
+            var any = await session.QueryAsync($"SELECT 1 FROM {table.AllRows} LIMIT 1", cancellationToken).ConfigureAwait(false);
+            return any is [] ? null : CreateChange([$"DELETE FROM {table.Name.Quoted}"], rows);
+        }
+
         var found = TableRows.StreamAsync(session, table, withValues: false, clause: "", cancellationToken).Select(row => row.Hash);
         var hashes = await RowHashes.ReadAsync(rows, found).ConfigureAwait(false);
         if (hashes.IsBaseline)

@@ -17,7 +17,7 @@ internal sealed record SavedTrigger(TableName Table, string Drop, string? Create
             $"""
             SELECT trigger_schema, trigger_name, event_object_table, database_collation = default_collation_name, @@sql_mode
             FROM information_schema.triggers JOIN information_schema.schemata ON CAST(schema_name AS BINARY) = trigger_schema
-            WHERE event_manipulation <> 'UPDATE' AND {session.Covers("trigger_schema")} ORDER BY action_order
+            WHERE event_manipulation <> 'UPDATE' AND {session.Covers("event_object_schema")} ORDER BY action_order
             """,
             cancellationToken).ConfigureAwait(false);
         var triggers = new List<SavedTrigger>();

@@ -19,7 +19,8 @@ internal sealed class SchemaObjects(List<string> dropStatements)
         {
             var objects = await session.QueryAsync(
                 $"""
-                SELECT 'TRIGGER', trigger_schema, trigger_name FROM information_schema.triggers WHERE {session.Covers("trigger_schema")};
+                SELECT 'TRIGGER', trigger_schema, trigger_name FROM information_schema.triggers
+                    WHERE {session.Covers("event_object_schema")};
                 SELECT routine_type, routine_schema, routine_name FROM information_schema.routines WHERE {session.Covers("routine_schema")};
                 SELECT if(table_type = 'VIEW', 'VIEW', 'TABLE'), table_schema, table_name FROM information_schema.tables
                     WHERE {session.Covers("table_schema")} AND table_type <> 'TEMPORARY'

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 /// <summary>What a reset learns about the whole server in one round trip, before it looks at any table.</summary>
 /// <param name="Holders">The rows of <see cref="LockHolders.GetHoldersQuery"/>.</param>
 /// <param name="PreparedTransactions">The prepared XA transactions.</param>
-/// <param name="Variables">The rows of <see cref="GlobalVariables.GetQueries"/>.</param>
+/// <param name="Variables">The rows of <see cref="GlobalVariables.Queries"/>.</param>
 /// <param name="Activity">The counters.</param>
 internal sealed record ServerCheck(
     List<string[]> Holders, HashSet<string> PreparedTransactions, List<string[]> Variables, Activity Activity)
@@ -13,14 +13,14 @@ internal sealed record ServerCheck(
     /// <summary>Whether another client of MySQL was running a statement after the counters were read.</summary>
     public bool HasRunningStatement { get; private init; }
 
-    public static async Task<ServerCheck> RunAsync(SqlSession session, CancellationToken cancellationToken)
+    public static async Task<ServerCheck> RunAsync(SqlSession session, GlobalVariables variables, CancellationToken cancellationToken)
     {
         // The holders come first, so the other results include all that an ended transaction has done.
         var results = await session.QueryGroupsAsync(
             [
                 [LockHolders.GetHoldersQuery(session)],
                 [session.Product.IsMySql ? "XA RECOVER CONVERT XID" : "XA RECOVER FORMAT = 'SQL'"],
-                GlobalVariables.GetQueries(session.Product),
+                variables.Queries,
                 .. Activity.GetQueries(session.Product),
                 session.Product.IsMySql ? [SqlSession.OtherStatementsQuery] : [],
             ],

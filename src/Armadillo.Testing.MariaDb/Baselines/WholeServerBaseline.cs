@@ -37,7 +37,7 @@ internal abstract class WholeServerBaseline(SqlBaselines all) : SqlBaseline(all)
             await Locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         }
 
-        var check = await CheckAsync(session, cancellationToken).ConfigureAwait(false);
+        var check = await CheckAsync(session, _variables, cancellationToken).ConfigureAwait(false);
         if (Locks.Select(check.Holders) is { Count: > 0 } holders)
         {
             var query = LockHolders.GetHoldersQuery(session);
@@ -47,7 +47,7 @@ internal abstract class WholeServerBaseline(SqlBaselines all) : SqlBaseline(all)
             }
 
             // They may have done anything meanwhile.
-            check = await CheckAsync(session, cancellationToken).ConfigureAwait(false);
+            check = await CheckAsync(session, _variables, cancellationToken).ConfigureAwait(false);
         }
 
         if (!check.PreparedTransactions.SetEquals(_preparedTransactions))
@@ -56,7 +56,7 @@ internal abstract class WholeServerBaseline(SqlBaselines all) : SqlBaseline(all)
         }
 
         await DeleteNewJobsAsync(session, cancellationToken).ConfigureAwait(false);
-        var reason = _variables.DescribeChange(check.Variables)
+        var reason = await _variables.DescribeChangeAsync(session, check.Variables, cancellationToken).ConfigureAwait(false)
             ?? check.Activity.DescribeUnknownStatement(Mark)
             ?? await ResetTablesAsync(session, check, cancellationToken).ConfigureAwait(false);
         NoteScans();
@@ -76,7 +76,7 @@ internal abstract class WholeServerBaseline(SqlBaselines all) : SqlBaseline(all)
         await _variables.RestoreAsync(session, cancellationToken).ConfigureAwait(false);
         await session.ExecuteAsync($"{string.Concat(positions)}DO 0", cancellationToken).ConfigureAwait(false);
         await MarkAsync(cancellationToken).ConfigureAwait(false);
-        var check = await CheckAsync(session, cancellationToken).ConfigureAwait(false);
+        var check = await CheckAsync(session, _variables, cancellationToken).ConfigureAwait(false);
         if (await ResetTablesAsync(session, check, cancellationToken).ConfigureAwait(false) is { } reason)
         {
             throw new InvalidOperationException($"the saved data directory of {Instance.Name} differs from the baseline: {reason}");
@@ -119,7 +119,7 @@ internal abstract class WholeServerBaseline(SqlBaselines all) : SqlBaseline(all)
         await CaptureDatabasesAsync(session, cancellationToken).ConfigureAwait(false);
         _objects = await SchemaObjects.ReadAsync(session, Server.KeepsNewObjects, cancellationToken).ConfigureAwait(false);
         _variables = await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
-        _preparedTransactions = (await CheckAsync(session, cancellationToken).ConfigureAwait(false)).PreparedTransactions;
+        _preparedTransactions = (await CheckAsync(session, _variables, cancellationToken).ConfigureAwait(false)).PreparedTransactions;
         await Locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         if (Databases.Rows.Sequences.Any())
         {

@@ -31,7 +31,7 @@ internal sealed partial class DatabaseTemplate(ServerContext server, string? pat
         var names = await session.QueryAsync(
             $"""
             SELECT table_name FROM information_schema.tables WHERE table_schema = {SqlText.Literal(stored)};
-            SELECT trigger_name FROM information_schema.triggers WHERE trigger_schema = {SqlText.Literal(stored)};
+            SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema = {SqlText.Literal(stored)};
             SELECT routine_name FROM information_schema.routines WHERE routine_schema = {SqlText.Literal(stored)};
             SELECT event_name FROM information_schema.events WHERE event_schema = {SqlText.Literal(stored)}
             """,

@@ -145,12 +145,15 @@ internal sealed partial class ReusableDatabase(ServerContext server, string name
     /// <summary>Lists the databases, routines and accounts of the server, except the copies and their logins.</summary>
     private async Task<HashSet<string>> ReadSurroundingsAsync(CancellationToken cancellationToken)
     {
+        // MariaDB's views of these tables take ten times as long.
+        var (routines, accounts) = session.Product.IsMySql
+            ? ("(SELECT routine_schema AS db, routine_name AS name FROM information_schema.routines) r", "mysql.user")
+            : ("mysql.proc", "mysql.global_priv");
         var rows = await session.QueryAsync(
             $"""
             SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT REGEXP '^{server.CopyPrefix}[0-9]+$';
-            SELECT routine_schema, routine_name FROM information_schema.routines
-                WHERE routine_schema <> 'sys' AND routine_schema NOT REGEXP '^{server.CopyPrefix}[0-9]+$';
-            SELECT user, host FROM mysql.user WHERE user NOT REGEXP '^{server.CopyPrefix}[0-9]+_[0-9]+$'
+            SELECT db, name FROM {routines} WHERE db <> 'sys' AND db NOT REGEXP '^{server.CopyPrefix}[0-9]+$';
+            SELECT user, host FROM {accounts} WHERE user NOT REGEXP '^{server.CopyPrefix}[0-9]+_[0-9]+$'
             """,
             cancellationToken).ConfigureAwait(false);
         return [.. rows.Select(row => string.Join('\0', row))];
@@ -182,9 +185,10 @@ internal sealed partial class ReusableDatabase(ServerContext server, string name
         return true;
     }
 
-    private Task<List<string[]>> ListConnectionsAsync(CancellationToken cancellationToken) => session.QueryAsync(
-        $"SELECT id, user FROM information_schema.processlist WHERE user = {SqlText.Literal(User)} OR db = {SqlText.Literal(name)}",
-        cancellationToken);
+    /// <summary>Returns ID, user, host and database of each. The view in <c>information_schema</c> would create a temporary file.</summary>
+    private async Task<List<string[]>> ListConnectionsAsync(CancellationToken cancellationToken) =>
+        (await session.QueryAsync("SHOW PROCESSLIST", cancellationToken).ConfigureAwait(false))
+            .FindAll(row => row[1] == User || row[3].Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private async Task<HashSet<string>> ReadGrantsAsync(CancellationToken cancellationToken) =>
     [

@@ -24,14 +24,24 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
             AND xact_start < clock_timestamp() - interval '1 second'
         """;
 
+    /// <summary>Returns an ID above that of this transaction, below which all others have ended; no row if one is still open.</summary>
+    private const string HorizonQuery = """
+        SELECT horizon::xid::text::bigint + (horizon = own)::integer
+        FROM pg_current_snapshot() snapshot, pg_snapshot_xmax(snapshot) horizon, pg_current_xact_id() own
+        WHERE horizon >= own AND NOT EXISTS (SELECT FROM pg_snapshot_xip(snapshot))
+        """;
+
     private readonly List<Relation> _wanted = [];
     private readonly List<BatchedStatement> _pending = [];
     private List<uint> _busy = [];
     private bool _hasBegun;
     private bool _wasRefused;
 
-    /// <summary>The tables to which it has given new files.</summary>
-    public List<Relation> Rewritten { get; } = [];
+    /// <summary>The result of <see cref="HorizonQuery"/> just before the commit.</summary>
+    private uint? _horizon;
+
+    /// <summary>The new files that it has given to tables, by their OIDs.</summary>
+    public Dictionary<uint, TableFiles> NewFiles { get; } = [];
 
     /// <summary>Whether a long transaction uses the relation, so that it is not locked.</summary>
     public bool IsBusy(Relation relation) => _busy.Contains(relation.Id);
@@ -122,9 +132,31 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
         var storage = new BatchedQuery<(uint, RelationStorage)>(
             $"VALUES {string.Join(", ", rows)}",
             row => (row.GetFieldValue<uint>(0), new RelationStorage(row.GetFieldValue<uint>(1), row.GetInt64(2), row.GetInt64(3))));
-        Defer([new BatchedStatement("COMMIT"), storage.Statement]);
+        Defer([new(HorizonQuery, row => _horizon = (uint)row.GetInt64(0)), new("COMMIT"), storage.Statement]);
         await FlushAsync(cancellationToken).ConfigureAwait(false);
         return storage.Rows.ToDictionary();
+    }
+
+    /// <summary>Leaves the caller's transactions since the commit out of the log, if it can tell them from those of others.</summary>
+    /// <remarks>VACUUM does not name its transaction. The age of the first ID tells the next one without using it.</remarks>
+    /// <param name="count">How many the caller has run.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <returns>Whether nobody else has written anything since the commit.</returns>
+    public async Task<bool> TryIgnoreFollowersAsync(int count, CancellationToken cancellationToken)
+    {
+        var next = await connection.QueryAsync("SELECT age('3'::xid)", row => unchecked((uint)row.GetInt32(0) + 3), cancellationToken)
+            .ConfigureAwait(false);
+        if (_horizon is not { } first || next[0] != first + count)
+        {
+            return false;
+        }
+
+        for (var number = 0; number < count; number++)
+        {
+            wal.Ignore(first + number);
+        }
+
+        return true;
     }
 
     private static bool IsSequence(Relation relation) => relation.Kind == RelationKind.Sequence;
@@ -210,13 +242,16 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
                 END IF;
             END $$;
             RELEASE new_file;
-            SELECT xmin::text::bigint FROM pg_class WHERE oid = {table.Id}
+            SELECT {TableFiles.Columns}, xmin::text::bigint FROM pg_class WHERE oid = {table.Id}
             """;
         try
         {
+            var (files, savepoint) = (await connection.QueryAsync(sql, row => (TableFiles.Read(row), row.GetInt64(2)), cancellationToken)
+                .ConfigureAwait(false))[0];
+
             // The log has the changes of the catalogs under the ID of the savepoint.
-            wal.Ignore((await connection.QueryAsync(sql, row => row.GetInt64(0), cancellationToken).ConfigureAwait(false))[0]);
-            Rewritten.Add(table);
+            wal.Ignore(savepoint);
+            NewFiles[table.Id] = files;
             return null;
         }
         catch (PostgresException e)
@@ -225,6 +260,15 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
             return e.MessageText;
         }
     }
+}
+
+/// <summary>The numbers of the files with a table's rows and with its large values.</summary>
+internal sealed record TableFiles(uint Rows, uint? Toast)
+{
+    /// <summary>What <see cref="Read"/> expects at the beginning of a row, for a query of <c>pg_class</c>.</summary>
+    public const string Columns = "pg_relation_filenode(oid), pg_relation_filenode(reltoastrelid)";
+
+    public static TableFiles Read(NpgsqlDataReader row) => new(row.GetFieldValue<uint>(0), row.GetFieldValue<uint?>(1));
 }
 
 /// <summary>Where a table or sequence is stored, and how much space it takes.</summary>

@@ -24,41 +24,23 @@ internal sealed class TableGrowth
             .ToDictionary();
 
     /// <summary>Compacts the tables that are above their limits, unless they are in use.</summary>
-    /// <returns>Those that have got new files.</returns>
+    /// <returns>Those that have got new files, each in a transaction of its own.</returns>
     public async Task<List<Relation>> CompactAsync(
-        NpgsqlConnection connection, List<Relation> tables, Dictionary<uint, RelationStorage> storage, WalReader wal,
-        CancellationToken cancellationToken)
+        NpgsqlConnection connection, List<Relation> tables, Dictionary<uint, RelationStorage> storage, CancellationToken cancellationToken)
     {
         var grown = tables.FindAll(table => _limits.TryGetValue(table.Id, out var limit)
             && (storage[table.Id].RowBytes > limit.Rows || storage[table.Id].TotalBytes > limit.Total));
         List<Relation> compacted = [];
-        uint? next = null;
         foreach (var table in grown)
         {
-            var before = next ?? await ReadNextTransactionAsync(connection, cancellationToken).ConfigureAwait(false);
-            var hasRun = await TryVacuumAsync(connection, table, cancellationToken).ConfigureAwait(false);
-            next = await ReadNextTransactionAsync(connection, cancellationToken).ConfigureAwait(false);
-            if (!hasRun)
+            if (await TryVacuumAsync(connection, table, cancellationToken).ConfigureAwait(false))
             {
-                continue;
-            }
-
-            compacted.Add(table);
-
-            // VACUUM does not name its transaction, so that is only known if there was no other. Otherwise the next reset reads catalogs.
-            if (next == before + 1)
-            {
-                wal.Ignore(before);
+                compacted.Add(table);
             }
         }
 
         return compacted;
     }
-
-    /// <summary>Returns the ID that the next writing transaction will get. The age of the first ID tells it without using one.</summary>
-    private static async Task<uint> ReadNextTransactionAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
-        (await connection.QueryAsync("SELECT age('3'::xid)", row => unchecked((uint)row.GetInt32(0) + 3), cancellationToken)
-            .ConfigureAwait(false))[0];
 
     private async Task<bool> TryVacuumAsync(NpgsqlConnection connection, Relation table, CancellationToken cancellationToken)
     {

@@ -16,11 +16,11 @@ public sealed class CompactionTests : IClassFixture<SharedSeries<CompactionTests
         END $$;
         CREATE TABLE a AS SELECT 0 AS n;
         CREATE INDEX ON a (public.pause(n));
-        CREATE TABLE b (n integer);
+        CREATE TABLE b AS SELECT 0 AS n;
         """;
 
     private const string Grow = "INSERT INTO a SELECT generate_series(1, 1000); INSERT INTO b SELECT generate_series(1, 1000)";
-    private const string Count = "SELECT count(*) FROM b";
+    private const string Rows = "SELECT string_agg(n::text, ' ') FROM b";
 
     private readonly TestSeries<Tables> _tests;
 
@@ -32,41 +32,44 @@ public sealed class CompactionTests : IClassFixture<SharedSeries<CompactionTests
 
     private Tables Fixture => _tests.Fixture;
 
-    [Fact]
-    public async Task The_next_reset_removes_a_row_that_was_written_just_before_the_compaction_of_its_table()
+    [Theory]
+    [InlineData("INSERT INTO b VALUES (1)")]
+    [InlineData("TRUNCATE b")]
+    [InlineData("TRUNCATE b; INSERT INTO b VALUES (1)")]
+    public async Task The_next_reset_undoes_a_write_that_came_just_before_the_compaction_of_its_table(string write)
     {
         var application = Task.CompletedTask;
         await _tests.RunAsync(async () =>
         {
             await Fixture.RunAsync(Grow);
             await Fixture.RunAsync("SELECT pg_advisory_lock(7)");
-            application = InsertDuringCompactionAsync();
+            application = WriteDuringCompactionAsync(write);
         });
         await application;
 
         await _tests.RunAsync(() => Task.CompletedTask);
 
-        Assert.Equal(0L, await Fixture.RunAsync(Count));
+        Assert.Equal("0", await Fixture.RunAsync(Rows));
     }
 
     [Fact]
     public async Task A_compacted_table_is_still_followed()
     {
         await _tests.RunAsync(() => Fixture.RunAsync(Grow));
-        Assert.Equal(0L, await Fixture.RunAsync("SELECT pg_relation_size('b')"));
+        Assert.Equal(8192L, await Fixture.RunAsync("SELECT pg_relation_size('b')"));
 
         Assert.Equal("", await _tests.RunAsync(() => Fixture.RunAsync("INSERT INTO b VALUES (1)")));
 
-        Assert.Equal(0L, await Fixture.RunAsync(Count));
+        Assert.Equal("0", await Fixture.RunAsync(Rows));
     }
 
-    private async Task InsertDuringCompactionAsync()
+    private async Task WriteDuringCompactionAsync(string write)
     {
         await Fixture.Topology.WaitForAsync(
             "the compaction waits",
             _ => Fixture.RunAsync("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"),
             static count => count is 1L);
-        await Fixture.RunAsync("INSERT INTO b VALUES (1)");
+        await Fixture.RunAsync(write);
         await Fixture.RunAsync("SELECT pg_advisory_unlock(7)");
     }
 

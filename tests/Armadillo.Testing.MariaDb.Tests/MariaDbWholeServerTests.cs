@@ -41,6 +41,19 @@ public sealed class MariaDbWholeServerTests
         }
     }
 
+    [Fact]
+    public async Task A_server_that_takes_only_small_packets_has_the_fast_reset()
+    {
+        await using var tests = new TestSeries<Shop>(() => new("""
+            CREATE TABLE t (id int PRIMARY KEY); SET GLOBAL net_buffer_length = 4096, GLOBAL max_allowed_packet = 8192;
+            """));
+
+        Assert.Equal("", await tests.RunAsync(() => MariaDbQuery.RunAsync(tests.Fixture.ConnectionString, "INSERT INTO t VALUES (1)")));
+
+        await tests.RunAsync(async () =>
+            Assert.Equal("0", await MariaDbQuery.RunAsync(tests.Fixture.ConnectionString, "SELECT count(*) FROM t")));
+    }
+
     private static async Task CheckTimeZonesAsync(string? executable)
     {
         const string Query = """

@@ -20,8 +20,8 @@ internal sealed class GlobalVariables
         WHERE key_cache_name <> 'default' AND segment_number IS NULL
         """;
 
-    /// <summary>With the other queries of its round trip, it fits into 16 KB, which no <c>max_allowed_packet</c> forbids.</summary>
-    private const int MaxQueryLength = 15_000;
+    /// <summary>Leaves room for the long query of <see cref="SummarizeAsync"/>, the others of its round trip, and its result.</summary>
+    private const int MinPacketLimit = 1 << 20;
 
     private readonly Product _product;
     private readonly HashSet<string> _settings;
@@ -44,14 +44,13 @@ internal sealed class GlobalVariables
 
     public static async Task<GlobalVariables> CaptureAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        const string Settings =
-            $"SELECT variable_name, global_value IS NULL, variable_scope FROM information_schema.system_variables WHERE {IsSetting}";
+        const string Settings = $"SELECT variable_name, global_value IS NULL FROM information_schema.system_variables WHERE {IsSetting}";
         var settings = session.Product.IsMySql ? [] : await session.QueryAsync(Settings, cancellationToken).ConfigureAwait(false);
         var variables = new GlobalVariables(session.Product, settings);
         variables._values = variables.Parse(await ReadAsync(session, cancellationToken).ConfigureAwait(false));
-        if (!session.Product.IsMySql)
+        if (!session.Product.IsMySql && long.Parse(variables._values["MAX_ALLOWED_PACKET"], CultureInfo.InvariantCulture) >= MinPacketLimit)
         {
-            await variables.SummarizeAsync(session, settings, cancellationToken).ConfigureAwait(false);
+            await variables.SummarizeAsync(session, cancellationToken).ConfigureAwait(false);
         }
 
         return variables;
@@ -97,15 +96,10 @@ internal sealed class GlobalVariables
         session.QueryAsync(string.Join(';', GetListQueries(session.Product)), cancellationToken);
 
     /// <summary>MariaDB's list copies 12 KB for each variable, so asking for the values by name takes less than half the time.</summary>
-    private async Task SummarizeAsync(SqlSession session, List<string[]> settings, CancellationToken cancellationToken)
+    private async Task SummarizeAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        var names = settings.Select(row => row[2] == "GLOBAL" ? $"@@{row[0]}" : $"@@global.{row[0]}");
+        var names = _settings.Select(name => $"@@global.{name}");
         string[] queries = [$"SELECT json_array({string.Join(',', names)})", KeyCachesQuery];
-        if (queries[0].Length > MaxQueryLength)
-        {
-            return;
-        }
-
         try
         {
             // A result that exceeds max_allowed_packet is NULL.

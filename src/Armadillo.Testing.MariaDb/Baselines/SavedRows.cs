@@ -293,7 +293,9 @@ internal sealed class SavedRows(
     {
         try
         {
-            var statements = dropped.Select(trigger => trigger.Create).Append("UNLOCK TABLES");
+            // The server's own threads may still lock a locked table for a moment.
+            IEnumerable<string?> statements =
+                ["SET lock_wait_timeout = 2", .. dropped.Select(trigger => trigger.Create), "UNLOCK TABLES", LockRetry.NeverWait];
             await session.ExecuteAsync(string.Join(';', statements), cancellationToken).ConfigureAwait(false);
         }
         catch (MySqlException e)

@@ -32,6 +32,8 @@ public sealed class AnsiMariaDb : TopologyFixture<MariaDbSpec>
 
 public sealed class MariaDbCopyTests(TestMariaDb database) : IClassFixture<AnsiMariaDb>
 {
+    private static MySqlConnection? _leaked;
+
     [Theory]
     [InlineData("SELECT @@character_set_database", "latin2")]
     [InlineData("SELECT concat(CAST(f AS DOUBLE), note) FROM measures", "1.2345677614212036`app`.`log`")]
@@ -43,6 +45,15 @@ public sealed class MariaDbCopyTests(TestMariaDb database) : IClassFixture<AnsiM
     [InlineData("SELECT count(*) FROM mysql.columns_priv JOIN mysql.db USING (db) WHERE db LIKE 'test%'", "1")]
     public async Task A_test_database_is_a_copy_that_stands_alone(string query, string expected) =>
         Assert.Equal(expected, await MariaDbQuery.RunAsync(database.ConnectionString, query));
+
+    [Fact]
+    public async Task An_open_transaction_that_has_moved_to_another_database_does_not_hold_up_the_drop()
+    {
+        // The cleanup after this test is the check: it fails the test if it cannot drop the database.
+        _leaked = new MySqlConnection($"{database.ConnectionString};Pooling=false");
+        await _leaked.OpenAsync();
+        Assert.Equal("mysql", await MariaDbQuery.RunAsync(_leaked, "BEGIN; DELETE FROM measures; USE mysql; SELECT database()"));
+    }
 
     [Theory]
     [InlineData(1)]

@@ -10,14 +10,6 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 /// <param name="time">The clock.</param>
 internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvider time)
 {
-    /// <summary>Each holds a metadata lock. <c>innodb_trx</c> would not do: it is a cache that frequent reads never refresh.</summary>
-    private const string MariaDbLocks = "information_schema.metadata_lock_info";
-
-    private const string MySqlLocks = """
-        (SELECT processlist_id AS thread_id, object_schema AS table_schema, object_name AS table_name
-        FROM performance_schema.metadata_locks JOIN performance_schema.threads ON thread_id = owner_thread_id)
-        """;
-
     /// <summary>A batch or a procedure holds no lock between two of its statements.</summary>
     private const string IsBusy = "p.command IN ('Query', 'Execute')";
 
@@ -33,11 +25,11 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
     /// </summary>
     public static async Task<bool> MayExistAsync(SqlSession session, CancellationToken cancellationToken) =>
         session.OnlyDatabase is null && await session.QueryAsync(
-            $"SELECT 1 FROM {GetLocks(session)} l WHERE thread_id <> connection_id() LIMIT 1", cancellationToken).ConfigureAwait(false)
+            $"SELECT 1 FROM {session.Locks} l WHERE thread_id <> connection_id() LIMIT 1", cancellationToken).ConfigureAwait(false)
             is [_];
 
     public static string GetHoldersQuery(SqlSession session) => $"""
-        SELECT p.id, p.host FROM information_schema.processlist p LEFT JOIN {GetLocks(session)} l ON p.id = l.thread_id
+        SELECT p.id, p.host FROM information_schema.processlist p LEFT JOIN {session.Locks} l ON p.id = l.thread_id
         WHERE p.id <> connection_id() AND p.host LIKE '%:%' AND (l.thread_id IS NOT NULL OR {IsBusy})
         """;
 
@@ -108,12 +100,10 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
         }
     }
 
-    private static string GetLocks(SqlSession session) => session.Product.IsMySql ? MySqlLocks : MariaDbLocks;
-
     private static async Task<HashSet<string>> FindUsersAsync(
         SqlSession session, HashSet<TableName> tables, CancellationToken cancellationToken)
     {
-        var users = $"SELECT thread_id, table_schema, table_name FROM {GetLocks(session)} l WHERE thread_id <> connection_id()";
+        var users = $"SELECT thread_id, table_schema, table_name FROM {session.Locks} l WHERE thread_id <> connection_id()";
         var rows = await session.QueryAsync(users, cancellationToken).ConfigureAwait(false);
         return [.. rows.Where(row => tables.Contains(new TableName(row[1], row[2]))).Select(row => row[0])];
     }

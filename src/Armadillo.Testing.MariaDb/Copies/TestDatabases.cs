@@ -61,8 +61,13 @@ internal sealed class TestDatabases(ServerContext server)
             return;
         }
 
+        // A connection may have left the database within its transaction. Running statements of parallel tests lock it only briefly.
         var connections = await session.QueryAsync(
-            $"SELECT id FROM information_schema.processlist WHERE db = {SqlText.Literal(name)}", cancellationToken).ConfigureAwait(false);
+            $"""
+            SELECT id FROM information_schema.processlist WHERE db = {SqlText.Literal(name)}
+                OR (command = 'Sleep' AND id IN (SELECT thread_id FROM {session.Locks} l WHERE table_schema = {SqlText.Literal(name)}))
+            """,
+            cancellationToken).ConfigureAwait(false);
         foreach (var connection in connections)
         {
             await session.KillAsync(connection[0], cancellationToken).ConfigureAwait(false);

@@ -99,6 +99,7 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         Slow("grant a role", "GRANT staff TO reader"),
         Slow("revoke a privilege", "REVOKE SELECT ON customers FROM reader"),
         Slow("empty a system table", "DELETE FROM mysql.tables_priv"),
+        Slow("change a help text", "UPDATE mysql.help_topic SET description = '{n}' ORDER BY help_topic_id DESC LIMIT 1"),
         Slow("create a server", "CREATE SERVER s{n} FOREIGN DATA WRAPPER mysql OPTIONS (HOST '127.0.0.1')"),
         Slow("install a plugin", "INSTALL SONAME 'ha_blackhole'"),
         Slow("set a global variable", "SET GLOBAL max_connections = 400, GLOBAL sql_mode = 'ANSI'"),

@@ -15,6 +15,9 @@ internal sealed class SavedTable(Table table, IReadOnlyCollection<Row> rows, boo
     /// <summary>Of a larger table only the hashes are kept, which suffice to remove added rows.</summary>
     private const long MaxSize = 64 << 20;
 
+    private static readonly string[] _largeSystemTables =
+        ["help_relation", "help_topic", "time_zone_name", "time_zone_transition", "time_zone_transition_type"];
+
     private TimeSpan _comparisonTime;
 
     public Table Table => table;
@@ -39,7 +42,7 @@ internal sealed class SavedTable(Table table, IReadOnlyCollection<Row> rows, boo
     /// <summary>Null for a table that is compared row by row.</summary>
     private SavedRanges? Ranges { get; init; }
 
-    /// <summary>Stands for the many rows of the time zones, which the reset never writes; null for other tables.</summary>
+    /// <summary>Stands for the many rows of the time zones and the help, which the reset never writes; null for other tables.</summary>
     private string? Checksum { get; init; }
 
     /// <summary>Describes a table that was created after the baseline, so that the reset empties it.</summary>
@@ -51,7 +54,7 @@ internal sealed class SavedTable(Table table, IReadOnlyCollection<Row> rows, boo
     {
         var (store, restoresRowOrder, counters) = options;
         var whyNotWritable = FindWhyNotWritable(table);
-        if (table.Name is { Database: "mysql", Name: "time_zone_transition" or "time_zone_transition_type" })
+        if (table.Name is { Database: "mysql", Name: var name } && _largeSystemTables.Contains(name))
         {
             var checksum = await ReadChecksumAsync(session, table, cancellationToken).ConfigureAwait(false);
 

@@ -28,9 +28,9 @@ internal sealed class SqlSession : IAsyncDisposable
     private const string MySqlSettings = "SET max_execution_time = 0, long_query_time = 31536000, information_schema_stats_expiry = 0";
 
     /// <summary>Each transaction holds a lock. <c>innodb_trx</c> would not do: it is a cache that frequent reads never refresh.</summary>
-    private const string MariaDbLocks = "information_schema.metadata_lock_info";
+    private const string LocksOfMariaDb = "information_schema.metadata_lock_info";
 
-    private const string MySqlLocks = """
+    private const string LocksOfMySql = """
         (SELECT processlist_id AS thread_id, object_schema AS table_schema, object_name AS table_name
         FROM performance_schema.metadata_locks JOIN performance_schema.threads ON thread_id = owner_thread_id)
         """;
@@ -42,7 +42,7 @@ internal sealed class SqlSession : IAsyncDisposable
     public Product Product { get; private set; } = Product.MariaDb;
 
     /// <summary>A source of rows with the <c>thread_id</c>, <c>table_schema</c> and <c>table_name</c> of each metadata lock.</summary>
-    public string Locks => Product.IsMySql ? MySqlLocks : MariaDbLocks;
+    public string Locks => Product.IsMySql ? LocksOfMySql : LocksOfMariaDb;
 
     /// <summary>The only database that the session compares and changes, as on an existing server; null for all.</summary>
     public string? OnlyDatabase { get; set; }
